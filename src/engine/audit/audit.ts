@@ -7,6 +7,7 @@ import type {
   SearchResult,
 } from '../verdict/verdict.ts';
 import { findEqualPartReaders } from './equal-parts.ts';
+import { isChangeForbidden } from './forbidden-values.ts';
 import { findAbsentReplyFields, type AbsentReplyField } from './reply-fields.ts';
 import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
 import { withVacuity } from './vacuity.ts';
@@ -72,7 +73,10 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
     missing.map((absent): AuditDoubt => ({ kind: 'absent name', property, absent, extent })),
   );
   const constant = properties.flatMap(({ name: property, constants }): AuditDoubt[] =>
-    constants === undefined ? [] : [{ kind: 'constant data', property, constants }],
+    constants === undefined ||
+    constants.every((one) => isChangeForbidden(stateSlots, property, one))
+      ? []
+      : [{ kind: 'constant data', property, constants }],
   );
   const readers = findEqualPartReaders(stateSlots);
   const equal = properties.flatMap(({ name: property, trace }): AuditDoubt[] =>

@@ -1,3 +1,4 @@
+import type { AnyStateMachine } from 'xstate';
 import { sourceText } from '../functions/function-source.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import { isMachine } from '../xstate.ts';
@@ -113,6 +114,21 @@ export class Spelling {
 export function spellsOut(declarations: unknown, key: string): boolean {
   const words = new Set([...textsIn(declarations)].flatMap(wordsOf));
   return wordsOf(key).every((word) => words.has(word));
+}
+
+/** Whether a chart has the key in an object outside its initial context, as in `assign({ revoked: true })`. */
+export function mayAssign({ config, implementations }: AnyStateMachine, key: string): boolean {
+  const code = [Object.values({ ...config, context: null, types: null }), implementations.actions];
+  const assignsIn = (data: unknown, seen: Set<unknown>): boolean => {
+    if (seen.has(data)) return false;
+    seen.add(data);
+    if (typeof data === 'function') {
+      const keys = sourceText(data).match(/(?<=[{,]\s*)[\w$]+(?=\s*:)/g);
+      if (keys?.includes(key) === true) return true;
+    } else if (isObject(data) && Object.hasOwn(data, key)) return true;
+    return [...partsOf(data)].some((part) => assignsIn(part, seen));
+  };
+  return assignsIn(code, new Set());
 }
 
 /** Runs of three or more letters. Numbers and single letters only count things: `seat:2`, `itemB`. */

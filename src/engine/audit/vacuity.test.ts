@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { checkSync } from '../../check/check.ts';
 import { propertiesFor, type Property } from '../../protocol/property.ts';
-import { defineProtocol } from '../../protocol/protocol.ts';
+import { defineProtocol, monitor } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
 import { checkJson } from '../../api/reports.ts';
@@ -99,6 +99,61 @@ describe('A property that asks for what never occurs', () => {
     const [json] = checkJson(checked(sameTerm), { seconds: 0, spec: '' }).properties;
     expect(json?.missing).toEqual([
       { kind: 'key', name: 'epohc', of: ['voter'], nearest: 'epoch' },
+    ]);
+  });
+});
+
+describe('An invariant that forbids every change of its data', () => {
+  const context = { revoked: false, isValid: true, errors: 0, error: null, late: [], unset: false };
+  const token = createMachine({
+    context: { ...context, done: false, signed: false },
+    on: {
+      use: [
+        {
+          guard: ({ context }) => context.unset,
+          actions: [
+            assign({ revoked: true, isValid: false, done: true, signed: true }),
+            assign(() => ({ errors: 1, error: null, late: [] })),
+          ],
+        },
+        { actions: emit({ type: 'used' }) },
+      ],
+    },
+  });
+  const watcher = createMachine({
+    context: { isBad: false },
+    initial: 'fine',
+    states: { fine: {}, bad: { tags: ['violation'] } },
+    on: { used: { actions: assign({ isBad: ({ context }) => context.isBad }) } },
+  });
+  const doubtsOf = (holds: (data: Record<string, unknown>, view: View) => boolean) => {
+    const protocol = defineProtocol({
+      id: 'token',
+      roles: () => ({ token: role(token, { stimuli: ['use'] }) }),
+      monitors: { watcher: monitor('it watches', watcher) },
+      properties: { asked: always((view) => holds(dataOf(view, 'token'), view)) },
+    });
+    const texts = wordedDoubts(checkSync(protocol), ['vacuous']).map(({ text }) => text);
+    return texts.filter((text) => text.startsWith('The property asked'));
+  };
+
+  it.each<[string, Parameters<typeof doubtsOf>[0]]>([
+    ['a flag that must stay false', ({ revoked }) => !revoked],
+    ['a flag that must stay true', ({ isValid }) => isValid === true],
+    ['a counter', ({ errors }) => errors === 0],
+    ['an error', ({ error }) => error === null],
+    ['a list', ({ late }) => (late as unknown[]).length === 0],
+    ['two values', (data) => !data.revoked && data.errors === 0],
+    ['a flag of a monitor', (_, view) => !view.monitor('watcher').context.isBad],
+  ])('gets no doubt: %s', (_, holds) => expect(doubtsOf(holds)).toEqual([]));
+
+  it.each<[string, Parameters<typeof doubtsOf>[0], string]>([
+    ['no chart assigns the key', ({ unset }) => !unset, 'unset is false'],
+    ['the value may change', ({ errors }) => (errors as number) <= 1, 'errors is 0'],
+    ['the flag is a premise', (data) => !data.done || data.signed === true, 'done is false'],
+  ])('keeps the doubt if %s', (_, holds, data) => {
+    expect(doubtsOf(holds)).toEqual([
+      `The property asked reads the same data in every state: ${data} in token.`,
     ]);
   });
 });

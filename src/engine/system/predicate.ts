@@ -343,6 +343,11 @@ class AskedProperty implements Query {
       yield (hooks) => this.#result(states, 'written', hooks);
   }
 
+  repeatCall(hooks: Hooks): boolean | number | undefined {
+    const [first] = this.#answered;
+    return first && this.#result(first.states, 'written', hooks);
+  }
+
   get listsKeys(): boolean {
     return this.#orders.listsKeys;
   }

@@ -112,6 +112,10 @@ export interface Query {
   knownCalls(): Iterable<
     (shown: Pick<Seen, 'processView'> & { readonly wrap?: (view: View) => View }) => unknown
   >;
+  /** Repeats one of its runs with other views. Undefined if it has never run. */
+  repeatCall(
+    shown: Partial<Pick<Seen, 'processView' | 'ask'>> & { readonly wrap?: (view: View) => View },
+  ): boolean | number | undefined;
   /** Whether it has read data in runs that haven't been watched for the orders that they see. */
   readonly hasUnwatchedRuns: boolean;
   /** Repeats these runs, and watches them. */
