@@ -216,7 +216,17 @@ export function requireKind(
 }
 
 function kindText(value: unknown): string {
-  if (Array.isArray(value)) return 'a list';
+  if (Array.isArray(value)) {
+    // Where a list is expected, the mistake is in its items.
+    const kinds = new Set(value.map(itemKindText));
+    return value.length === 0 ? 'an empty list' : `a list of ${[...kinds].join(' and ')}`;
+  }
   if (typeof value === 'function') return 'a function';
   return typeof value === 'object' && value !== null ? 'a record' : JSON.stringify(value);
+}
+
+function itemKindText(item: unknown): string {
+  if (item === null || item === undefined) return String(item);
+  if (Array.isArray(item)) return 'lists';
+  return typeof item === 'object' ? 'records' : `${typeof item}s`;
 }

@@ -30,13 +30,20 @@ export function modelToCheck(protocol: Protocol, options: AsyncCheckOptions): Mo
 function withOnly(protocol: Protocol, only: CheckOptions['only']): Protocol {
   if (only === undefined) return protocol;
   const known = Object.keys(protocol.properties);
-  const isList = Array.isArray(only) && only.length > 0;
+  const example = `['${known[0] ?? 'mutex'}']`;
   requireKind(
     'The option "only"',
     only,
-    `a list of names, such as ['${known[0] ?? 'mutex'}']`,
-    isList,
+    `a list of names, such as ${example}`,
+    Array.isArray(only),
   );
+  if (only.length === 0) {
+    throw new FaultlineError(
+      'FL108',
+      'The option "only" is an empty list, so no property would be checked.',
+      `name a property, as in ${example}, or leave out "only" to check all properties.`,
+    );
+  }
   const unknown = only.find((name) => !known.includes(name));
   if (unknown === undefined) return withProperties(protocol, only);
   throw new FaultlineError(

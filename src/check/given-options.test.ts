@@ -37,6 +37,10 @@ describe('The options of a check', () => {
     [{ timeMax: 'soon' }, "give a number of milliseconds, or a text such as '30s'"],
     [{ search: 'plain' }, "give 'auto', 'breadth-first' or 'depth-first'"],
     [{ keepGoing: 'yes' }, 'give true or false'],
+    [
+      { only: [] },
+      `name a property, as in ['positive'], or leave out "only" to check all properties`,
+    ],
     [{ only: 'small' }, "write a list of names, such as ['positive']"],
     [{ only: ['smal'] }, 'did you mean "small"?'],
   ])('reject %j', (options, text) => {

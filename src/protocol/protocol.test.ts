@@ -138,7 +138,7 @@ describe('defineProtocol', () => {
     ],
     [
       { roles: lamps({ stimuli: [3] }) },
-      'The list of stimuli of "lamp" is a list, which is not valid here.',
+      'The list of stimuli of "lamp" is a list of numbers, which is not valid here.',
       { roles: lamps({ stimuli: [press] }) },
     ],
     [
