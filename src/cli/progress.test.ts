@@ -71,6 +71,12 @@ it('is cleared at the end, if shown', () => {
   expect(written.slice(1)).toEqual(['\r\u001B[K']);
 });
 
+it('says what the climb does, instead of its name', () => {
+  expect(progressText({ ...progress, search: 'climb' }, 60)).toBe(
+    'random runs beyond the bound: 67 890 steps',
+  );
+});
+
 it("is a new line once a minute if stderr isn't a terminal", () => {
   const { written, stream } = streamOf(undefined);
   const line = progressLine(stream, progressText);
@@ -80,8 +86,8 @@ it("is a new line once a minute if stderr isn't a terminal", () => {
   }
   line.erase();
   expect(written).toEqual([
-    '12 345 distinct  67 890 generated  42 frontier  depth 7  206 states/s  1.5 MiB\n',
-    '12 345 distinct  67 890 generated  42 frontier  depth 7  103 states/s  1.5 MiB\n',
+    'Still running after 1 min: 12 345 distinct  67 890 generated  42 frontier  depth 7  206 states/s  1.5 MiB\n',
+    'Still running after 2 min: 12 345 distinct  67 890 generated  42 frontier  depth 7  103 states/s  1.5 MiB\n',
   ]);
 });
 

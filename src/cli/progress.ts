@@ -43,7 +43,9 @@ export function progressLine<Shown>(
       drawn = now;
       const lines = textOf(progress, (now - started) / 1000).split('\n');
       if (!isTerminal) {
-        stream.write(`${lines.join(' | ')}\n`);
+        // In a log, the line stays, and must not look like a part of the result.
+        const minutes = Math.floor((now - started) / 60_000);
+        stream.write(`Still running after ${minutes} min: ${lines.join(' | ')}\n`);
         return;
       }
       // A row that has scrolled away can't be redrawn.
@@ -70,7 +72,7 @@ function searchText(progress: CheckProgress, seconds: number): string {
   const { search, generated, timing = 'declared' } = progress;
   const time = timing === 'declared' || timing === 'endless' ? '' : `, ${timing}`;
   if (search === 'walks') return `random walks${time}: ${grouped(generated)} steps`;
-  if (search === 'climb') return `climb${time}: ${grouped(generated)} steps`;
+  if (search === 'climb') return `random runs beyond the bound${time}: ${grouped(generated)} steps`;
   if (search === 'zones')
     return `zones: ${grouped(progress.distinct)} found, ${grouped(progress.frontier)} to do`;
   const counts = countsText(progress, seconds);
