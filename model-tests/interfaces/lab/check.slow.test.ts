@@ -28,7 +28,7 @@ describe.skipIf(!hasBrowser)('the pane of the checker', () => {
     await page.locator('#check-states').fill('20');
     const few = await checked(page);
     expect([few.distinct, few.verdict]).toEqual([20, 'unknown']);
-    expect(few.text).toContain('faultline check ping-pong --size tiny --drops=1 --depth-max=6');
+    expect(few.text).toContain('faultline check ping-pong --size tiny --loss=1 --depth-max=6');
     // There are no known counts for a customized model.
     expect(few.text).not.toContain("Faultline's own tests");
     // A value that the browser cannot use is rejected.

@@ -35,13 +35,27 @@ describe('searchOptions', () => {
       mutation: 'vote-twice',
     };
     expect(commandFor(settings, { ...usual, symmetry: true, depthMax: 9 })).toBe(
-      'npx faultline check raft --size tiny --mutation vote-twice --terms=3 --drops=1 --partitions=0 --symmetry --depth-max=9',
+      'npx faultline check raft --size tiny --mutation vote-twice --terms=3 --loss=1 --partitions=0 --symmetry --depth-max=9',
     );
     expect(commandFor(settingsFor('x', undefined), { ...usual, search: 'depth-first' })).toBe(
       'npx faultline check x --low-memory',
     );
     expect(commandFor(settingsFor('x', undefined), usual, 'my specs/x.ts')).toBe(
       'npx faultline check "my specs/x.ts"',
+    );
+  });
+});
+
+describe('The command for a check', () => {
+  const settings = { ...settingsFor('x', undefined), budgets: { loss: 1, duplication: 2 } };
+
+  it('names the faults as the help does', () => {
+    expect(commandFor(settings, usual)).toBe('npx faultline check x --loss=1 --duplication=2');
+  });
+
+  it('sets the fault, not a parameter with the same name', () => {
+    expect(commandFor(settings, usual, 'x', { loss: {} })).toBe(
+      'npx faultline check x --option:loss=1 --duplication=2',
     );
   });
 });

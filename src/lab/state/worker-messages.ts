@@ -256,16 +256,21 @@ export const leftOutTexts = {
  * The equivalent command, without the state limit of the browser.
  *
  * @param path - The path of your own protocol; by default, the spec is a bundled one.
+ * @param declared - The protocol's parameters, which take precedence over options with the same names.
  */
 export function commandFor(
   settings: Settings,
   { search, symmetry, depthMax }: LabSearchOptions,
   path = settings.spec,
+  declared: object = {},
 ): string {
   const { size, parameters, budgets, mutation } = settings;
-  const counted = linkedBudgets.flatMap(({ kind, name }) => {
+  const counted = linkedBudgets.flatMap(({ kind, part, name }) => {
     const max = budgets[name];
-    return max === undefined ? [] : [[faultKinds[kind].counter, String(max)] as const];
+    // The help lists a fault of the network under the key that declares it.
+    const option = part === 'network' ? name : faultKinds[kind].counter;
+    const flag = option in declared ? `option:${option}` : option;
+    return max === undefined ? [] : [[flag, String(max)] as const];
   });
   const others = linkedSettings.flatMap(({ name, isSwitch }) => {
     const flag = name.replace(/[A-Z]/g, '-$&').toLowerCase();

@@ -110,7 +110,9 @@ function Result({ checked, seconds, shown }: ResultProps) {
       {leftOut && (
         <p class="warn">
           {leftOutTexts[leftOut]}{' '}
-          <code>{commandFor(shown.settings, options, shown.entry.path)}</code>
+          <code>
+            {commandFor(shown.settings, options, shown.entry.path, shown.model.protocol.parameters)}
+          </code>
         </p>
       )}
       {doubts.map(({ text }) => (
@@ -140,7 +142,14 @@ function Result({ checked, seconds, shown }: ResultProps) {
           {isInRange(shown) && (
             <>
               The command line can check more:{' '}
-              <code>{commandFor(shown.settings, options, shown.entry.path)}</code>
+              <code>
+                {commandFor(
+                  shown.settings,
+                  options,
+                  shown.entry.path,
+                  shown.model.protocol.parameters,
+                )}
+              </code>
             </>
           )}
           {foundBefore(shown)}

@@ -102,7 +102,9 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
         {leftOut && (
           <>
             {leftOutTexts[leftOut]}{' '}
-            <code>{commandFor(settings, usualSearch, entry.path)}</code>{' '}
+            <code>
+              {commandFor(settings, usualSearch, entry.path, shown.model.protocol.parameters)}
+            </code>{' '}
           </>
         )}
         {details.length > 0 && (
