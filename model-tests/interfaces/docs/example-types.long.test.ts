@@ -42,6 +42,7 @@ it('The TypeScript in the README and the guides has no type errors', () => {
     'pages.mts',
     'payment.test.ts',
     'payment.ts',
+    'quorum.ts',
     'redis-client.ts',
     'store.mts',
     'sync.ts',
