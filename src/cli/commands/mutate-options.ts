@@ -63,7 +63,8 @@ export const mutateDeclaration = {
   ],
   exits: {
     holds: 'each mutant is caught, changes no behavior, or is an allowed survivor',
-    violated: 'a mutant changes the behavior and survives, or the spec itself violates\na property',
+    violated:
+      'a mutant changes the behavior and survives, or the spec itself violates\na property. If a complete search finds that no property holds, the\ncode is 2',
     refused: 'error in the command line or the spec',
     unknown: 'the search of the spec or of a mutant reached a limit',
     interrupted: interruptedExit,

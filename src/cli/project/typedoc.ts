@@ -41,7 +41,7 @@ export async function load(app: Application): Promise<void> {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major === 0 && minor < 28) {
     app.logger.error(
-      `faultline/typedoc needs TypeDoc 0.28 or newer, and this is ${version}. Fix: run npm install --save-dev typedoc@0.28.`,
+      `faultline/typedoc needs TypeDoc 0.28 or newer, and this is ${version}. Fix: run npm install --save-dev typedoc@0.28 typescript@6.`,
     );
     return;
   }
