@@ -14,7 +14,7 @@ examples=$(mktemp -d)
 trap 'rm -rf "$folder" "$examples"' EXIT
 
 # A larger package probably has something twice.
-readonly bytesMax=17300000
+readonly bytesMax=17400000
 
 fromGit() {
   local url
@@ -48,7 +48,7 @@ fromTarball() {
   useEverything
 
   echo "With the README's command for TypeDoc"
-  npm install --silent --no-audit --no-fund --save-dev typedoc@0.28
+  npm install --silent --no-audit --no-fund --save-dev typedoc@0.28 typescript@6
   echo '{ "include": ["src"] }' >tsconfig.json
   exits 0 bash -c "$(sed -n '/^npx typedoc/,+1p' "$top/README.md")"
   exits 0 grep 'The uncertainty period' .faultline/api/variables/participant.html

@@ -40,7 +40,7 @@ export const commandPage: GeneratedPage = {
     });
     const page = [
       '# Command line',
-      'This page explains the options of `check` and the [shared options](#shared-options). Add `--help --all` to a command to see all options that it takes, with examples. `npx faultline --version` prints the version.',
+      'This page explains the options of `check` and the [shared options](#shared-options). Add `--help --all` to a command to see all options that it takes, with examples. `npx faultline --version` prints the version. [JSON fields](json.md) describes the output of `--json`.',
       asProse(specNote),
       ...sections,
       '## Shared options',

@@ -14,6 +14,7 @@ import { shortResultsTable } from './results-table.ts';
 import { searchModesPage } from './search-modes-page.ts';
 import { withShownOutput } from './shown-output.ts';
 import { specPages } from './spec-pages.ts';
+import { typePages } from './type-pages.ts';
 
 /** Pages that show the output of commands. */
 const pagesWithCommands: readonly GeneratedPage[] = [
@@ -23,6 +24,7 @@ const pagesWithCommands: readonly GeneratedPage[] = [
   },
   { path: 'docs/guide/first-protocol.md', render: withShownOutput },
   { path: 'docs/guide/which-verdict.md', render: withShownOutput },
+  { path: 'docs/guide/write-a-spec.md', render: withShownOutput },
   { path: 'docs/guide/programs.md', render: withShownOutput },
   { path: 'docs/guide/logs.md', render: withShownOutput },
   { path: 'docs/reference/logs.md', render: withShownOutput },
@@ -47,6 +49,7 @@ export const generatedPages: readonly GeneratedPage[] = [
   errorPage,
   glossaryPage,
   commandPage,
+  ...typePages,
   searchModesPage,
   layerPage,
   lessonPage,

@@ -192,7 +192,7 @@ export default defineConfig({
         ...(/^(?:learn|protocols)\/(?:index|why-it-is-hard|quiz)\.md$/.test(relativePath) && {
           aside: false,
         }),
-        ...(relativePath === 'reference/glossary.md' && { outline: 2 }),
+        ...(/^reference\/(?:glossary|json|options)\.md$/.test(relativePath) && { outline: 2 }),
         // These are looked up, not read in order.
         ...(/^reference\/api\/./.test(relativePath) && { prev: false, next: false }),
       },
@@ -220,6 +220,7 @@ export default defineConfig({
             { text: 'Verdicts', link: '/reference/verdicts' },
             { text: 'What a check can miss', link: '/reference/assumptions' },
             { text: 'Library', link: '/reference/library' },
+            { text: 'Options', link: '/reference/options' },
             { text: 'Single machines', link: '/reference/machines' },
             { text: 'Race tests', link: '/reference/races' },
             { text: 'Programs', link: '/reference/programs' },
@@ -231,6 +232,7 @@ export default defineConfig({
             { text: 'Looks and sentences', link: '/reference/looks' },
             { text: 'Fields of a lesson', link: '/reference/lesson' },
             { text: 'Formats', link: '/reference/formats' },
+            { text: 'JSON fields', link: '/reference/json' },
             { text: 'Errors', link: '/reference/errors' },
             { text: 'Compatibility', link: '/reference/compatibility' },
             { text: 'Other tools', link: '/reference/other-tools' },

@@ -56,7 +56,7 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'
   readonly written?: Study['written'];
   /** The output folder. */
   readonly folder: string;
-  /** The other dependencies of the checks, such as `faultline 0.1.0`. */
+  /** The other dependencies of the checks, each with its name and version. */
   readonly versions: readonly string[];
   /** Whether to write the files. Otherwise they are only compared. */
   readonly writes: boolean;

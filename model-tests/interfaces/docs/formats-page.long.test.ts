@@ -10,6 +10,7 @@ import { warmFaultline } from '../cli/support/warm.ts';
 import { codeBlocksIn } from '../../support/code-blocks.ts';
 import { tracesOfFailures } from './everything-fails.ts';
 import { readPage } from '../../support/page-files.ts';
+import { repositoryRoot } from '../../support/read-tree.ts';
 
 const guide = readPage('docs/reference/formats.md');
 const hasJq = spawnSync('jq', ['--version']).status === 0;
@@ -54,13 +55,11 @@ const recorded = {
   'list --json': 'id title source sizes sizeDescriptions parameters properties mutations',
 };
 
-/** The names in the first column of the tables below a heading. A row can have several. */
-function namesUnder(heading: string): readonly string[] {
-  const [, after] = guide.split(`\n${heading}\n`);
-  const section = after?.split(/\n#+ /)[0] ?? '';
-  const rows = section.split('\n').filter((line) => line.startsWith('| '));
-  const cells = rows.map((row) => row.split(' | ')[0] ?? '');
-  return cells.flatMap((cell) => [...cell.matchAll(/`([^`]+)`/g)].map(([, name]) => name ?? ''));
+/** The fields that a section of the generated reference describes, or shares with another section. */
+function namesUnder(title: string): readonly string[] {
+  const [, after = ''] = readPage('docs/reference/json.md').split(`\n### \`${title}\`\n`);
+  const lines = after.split('\n#', 1)[0]!.match(/^(?:- `\w+|As in .*)/gm) ?? [];
+  return lines.flatMap((line) => line.match(/(?<=`)\w+/g) ?? []);
 }
 
 /** The keys of any of these objects, in order. */
@@ -218,23 +217,28 @@ describe('The JSON output', () => {
 });
 
 describe('The reference of the JSON output', () => {
-  it.each([
-    ['### `check --json`', `${recorded['check --json']} doubts skipped`],
-    [
-      '### A property of a check',
-      `${recorded['a property of a check']} why copiesMax cutOff unconfirmed missing constants`,
-    ],
-    ['### A mutant', recorded['a mutant']],
-    ['### `list --json`', recorded['list --json']],
-  ])('names existing fields: %s', (heading, fields) => {
-    expect(namesUnder(heading)).not.toEqual([]);
-    expect(fields.split(/\s+/)).toEqual(expect.arrayContaining([...namesUnder(heading)]));
+  it.each<[title: string, objects: () => readonly object[]]>([
+    ['check', () => [check, ofMutation, machine]],
+    ['CheckJsonProperty', () => check.properties],
+    ['MachineFindings', () => [machine.machine]],
+    ['check --faults-up-to', () => [levels]],
+    ['walk', () => [walk]],
+    ['mutate', () => [mutants]],
+    ['MutantJson', () => mutants.mutants],
+    ['list', () => listed],
+    ['replay', () => traces],
+    ['graph', () => [graph]],
+  ])('has every field that the command prints: %s', (title, objects) => {
+    expect(namesUnder(title)).toEqual(expect.arrayContaining([...keysOf(objects())]));
   });
 
-  it.each(['properties', 'mutations'] as const)('names the fields of listed %s', (list) => {
-    const row = guide.split('\n').findLast((line) => line.startsWith(`| \`${list}\``)) ?? '';
-    const names = /\{.+\}/.exec(row)?.[0].match(/\w+/g) ?? [];
-    expect([...names].sort()).toEqual(keysOf(listed.flatMap((one) => one[list])));
+  it('says where a proof by covering is named', async () => {
+    const file = join(repositoryRoot, 'specs/examples/retries/payment-fixed.ts');
+    expect(await jsonOf('check', file, '--json')).toMatchObject({
+      verdict: 'holds',
+      search: 'breadth-first',
+      searches: [{ decided: [] }, { name: 'covering', decided: ['chargedOnce'] }],
+    });
   });
 
   it.runIf(hasJq)('shows jq commands that work', async () => {

@@ -22,7 +22,7 @@ export interface MachineFindings {
   readonly isRestored?: true;
 }
 
-/** A part of a number. */
+/** How many states or transitions were reached. */
 export interface Share {
   /** How many were reached. */
   readonly count: number;

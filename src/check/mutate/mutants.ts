@@ -9,7 +9,7 @@ import { expressionsOf } from '../../protocol/send.ts';
 
 /** A protocol with a change in one place. */
 export interface Mutant {
-  /** Identifies it, in one word: `participant:working.voting.on.chooseYes:without-logYes`. */
+  /** The name for `--mutant` and `survivors`: `participant:working.voting.on.chooseYes:without-logYes`. */
   readonly name: string;
   /** The role whose chart or durable data is changed. */
   readonly role: string;

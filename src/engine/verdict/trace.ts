@@ -309,7 +309,7 @@ export type Change =
       readonly before: unknown;
       /** The value after the step. */
       readonly after: unknown;
-      /** How a ready-made server describes this change of its context. */
+      /** How a ready-made server describes this change of its context. Trace files and JSON leave it out. */
       readonly texts?: readonly string[];
     }
   | {

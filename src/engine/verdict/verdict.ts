@@ -244,7 +244,7 @@ export interface SearchResult {
   readonly endStates: number;
   /** How often the search reached a state outside the constraint. */
   readonly constrainedStates: number;
-  /** The memory for the stored states and for checking liveness properties, in bytes. */
+  /** The memory for the stored states and for checking liveness properties, in bytes. Node itself needs about 100 MiB more. */
   readonly bytes: number;
   /** The number of local steps that XState computed. */
   readonly localSteps: number;
@@ -287,7 +287,10 @@ export interface SearchResult {
    * fewer. Checks no longer report `shortened`.
    */
   readonly traces: 'shortest' | 'shortened' | 'as found';
-  /** Why the check ended. */
+  /**
+   * Why the check ended: it is `complete`, has `stopped` at a violation, or has reached `bytesMax` or `statesMax`, which also
+   * means that it gave up by itself. A signal or a limit on time leaves it `interrupted`.
+   */
   readonly ending: Ending | 'interrupted';
   /**
    * Whether every state within the bounds was visited. This can be true although some liveness properties are

@@ -257,7 +257,10 @@ export function formatLevels(levels: ExplainedLevels, about: AboutCheck): Levels
 
 /** One property in the JSON form of random walks. */
 export interface WalkJsonProperty extends CheckJsonProperty {
-  /** For a liveness property: the number of walks that showed a fair behavior. Otherwise null. */
+  /**
+   * For a liveness property: the number of walks that reached a fair cycle, or a state where the system may stop. If it
+   * is 0, the verdict is `unknown`. Null for other properties.
+   */
   readonly behaviors: number | null;
   /** For a violation by programs: uncaught errors, and the assumptions that would rule it out. */
   readonly notes?: readonly string[];

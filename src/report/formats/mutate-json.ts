@@ -62,7 +62,7 @@ interface MutantJson extends Pick<
     /** The run of the mutant. */
     readonly mutant: TraceFile;
   } | null;
-  /** The entry for `mutations`, as TypeScript. */
+  /** The TypeScript to add to `mutations`, which lets you replay the mutant's trace. */
   readonly entry: string;
 }
 
