@@ -44,6 +44,7 @@ import { readUtf8 } from './text-files.ts';
 
 /** The protocol to document, and the output folder. */
 export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'> {
+  /** The protocol to document. */
   readonly protocol: Protocol;
   /** Absolute path of the file that exports the protocol. */
   readonly file: string;
@@ -55,7 +56,7 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'
   readonly written?: Study['written'];
   /** The output folder. */
   readonly folder: string;
-  /** The other dependencies of the checks, such as `faultline 0.1.0`. */
+  /** The other dependencies of the checks, each with its name and version. */
   readonly versions: readonly string[];
   /** Whether to write the files. Otherwise they are only compared. */
   readonly writes: boolean;

@@ -63,6 +63,7 @@ export interface SpecCoverage {
 
 /** A part of a spec, and whether the check exercised it. */
 export interface CoverageItem {
+  /** The kind of part. */
   readonly kind: CoverageKind;
   /** The role that the part belongs to. Null for network faults and premises. */
   readonly role: string | null;
@@ -71,6 +72,7 @@ export interface CoverageItem {
    * premise, or the name of anything else.
    */
   readonly name: string;
+  /** Whether any explored run uses the part. */
   readonly exercised: boolean;
   /** The name of a transition's guard. */
   readonly guard?: string;

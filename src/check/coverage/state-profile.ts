@@ -29,6 +29,7 @@ export interface StateProfile {
 
 /** The messages to a role that stay in flight without any effect. */
 export interface IdleMessages {
+  /** The role that receives the messages. */
   readonly role: string;
   /** The types of these messages, the one that is most often without effect first. */
   readonly types: readonly IdleType[];
@@ -41,7 +42,9 @@ export interface IdleMessages {
 
 /** How often the messages of one type have no effect. A case is a message in flight, with a state of its receiver. */
 export interface IdleType {
+  /** The type of the messages. */
   readonly type: string;
+  /** The number of cases. */
   readonly cases: number;
   /** The cases in which the message has no effect, then or in any later state that the search has found. */
   readonly idleCases: number;

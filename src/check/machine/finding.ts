@@ -3,7 +3,12 @@ import type { MachineNotes } from '../../protocol/machine.ts';
 /** The findings about a machine without any declared properties. */
 export interface MachineFindings {
   /** How many states and transitions of the machine were reached. */
-  readonly reached: Readonly<Record<'states' | 'transitions', Share>>;
+  readonly reached: {
+    /** The states that some run enters. */
+    readonly states: Share;
+    /** The transitions that some run takes. */
+    readonly transitions: Share;
+  };
   /** All findings, sorted by severity: errors, then warnings, then notes. */
   readonly findings: readonly MachineFinding[];
   /**
@@ -20,9 +25,11 @@ export interface MachineFindings {
   readonly isRestored?: true;
 }
 
-/** A count out of a total, such as 7 of 9 states reached. */
+/** How many states or transitions were reached. */
 export interface Share {
+  /** How many were reached. */
   readonly count: number;
+  /** How many the machine has. */
   readonly all: number;
 }
 
@@ -31,14 +38,19 @@ export interface Share {
  * `expectNever`.
  */
 export interface MachineQuestion {
+  /** The state of the machine. */
   readonly state: string;
+  /** The part of the context. */
   readonly part: string;
+  /** The value that this part of the context has at the start. */
   readonly value: string | number | boolean | null;
 }
 
 /** Something that the author of a machine may want to change. */
 export interface MachineFinding {
+  /** The kind of problem, such as `throws`, `stuck` or `unreachable`. */
   readonly kind: MachineFindingKind;
+  /** How serious the finding is. */
   readonly severity: 'error' | 'warning' | 'note';
   /**
    * The state that the finding is about, as the author wrote it: `form.editing`. Null if it is about no single state.

@@ -9,9 +9,11 @@ import { expressionsOf } from '../../protocol/send.ts';
 
 /** A protocol with a change in one place. */
 export interface Mutant {
-  /** A unique name without spaces, such as `participant:working.voting.on.chooseYes:without-logYes`. */
+  /** The name for `--mutant` and `survivors`: `participant:working.voting.on.chooseYes:without-logYes`. */
   readonly name: string;
+  /** The role whose chart or durable data is changed. */
   readonly role: string;
+  /** The change: a guard is forced to true or false, or an action, a transition, a timer or a durable key is removed. */
   readonly kind: MutantKind;
   /** The change in the words of the chart: `action logYes removed (transition on chooseYes in working.voting)`. */
   readonly says: string;

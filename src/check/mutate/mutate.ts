@@ -104,11 +104,13 @@ export interface MutateProgress {
 export interface MutateResult {
   /** The unchanged model at the first size that was checked. */
   readonly model: Model;
-  /**
-   * The check of the unchanged model. Undefined if it was interrupted. Mutants are only checked if this check is
-   * complete.
-   */
-  readonly original: (SearchResult & { readonly verdict: Verdict }) | undefined;
+  /** The check of the unchanged model. Undefined if it was interrupted. Mutants are only checked if it is complete. */
+  readonly original:
+    | (SearchResult & {
+        /** The verdict of the unchanged protocol. */
+        readonly verdict: Verdict;
+      })
+    | undefined;
   readonly mutants: readonly MutantResult[];
   /** The properties that hold in the original. The others can't catch a mutant. */
   readonly properties: readonly PropertyCatches[];
@@ -122,6 +124,7 @@ export interface MutateResult {
   readonly comparedCopiesMax?: number | undefined;
   /** If the original has a bound on runs: the bound up to which survivors were compared with it. */
   readonly comparedRunsMax?: number | undefined;
+  /** Whether the command has finished, or was interrupted. */
   readonly ending: 'complete' | 'interrupted';
 }
 
@@ -142,6 +145,7 @@ export interface MutantResult extends Mutant {
 
 /** How many mutants one property has caught. */
 export interface PropertyCatches {
+  /** The name of the property. */
   readonly name: string;
   /**
    * The number of mutants that are known to violate the property. More may do so, because a search ends at its first
