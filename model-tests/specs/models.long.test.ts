@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
-import { checkSync } from '#faultline';
+import { checkSync, modelOf } from '#faultline';
 import { describe, expect, it } from 'vitest';
+import { readFileSync } from 'node:fs';
 import { faultline } from '../interfaces/cli/support/faultline.ts';
 import { scratchProject } from '../interfaces/cli/support/scratch-project.ts';
 import { withOnly } from '../support/caught.ts';
@@ -108,4 +109,27 @@ it.each([
   const { stdout } = await faultline(['check', ...words.split(' '), '--json']);
   const { differs } = JSON.parse(stdout) as { differs: string[] };
   expect(differs.some((one) => one.includes(rule))).toBe(isNamed);
+});
+
+const ids = Object.keys(textbookModels);
+
+it.each(ids)('The model of %s has the charts of its files, unaltered', async (id) => {
+  const files = importsOf(`${id}/model.ts`).filter((file) => /\/(chart|server)\.ts$/.test(file));
+  const modules = await Promise.all(
+    files.map((file) => import(/* @vite-ignore */ `../../specs/${file}`) as Promise<object>),
+  );
+  const written = modules.flatMap((module): unknown[] => Object.values(module));
+  for (const { chart } of modelOf(textbookModels[id]!).processes) expect(written).toContain(chart);
+});
+
+it.each(ids)('The model of %s needs only files beside it, Faultline and XState', (id) => {
+  const files = [`${id}/model.ts`, ...importsOf(`${id}/model.ts`)];
+  expect(files.filter((file) => !new RegExp(`^${id}/(?!spec)[\\w-]+\\.ts$`).test(file))).toEqual(
+    [],
+  );
+  const packages = files.flatMap((file) => {
+    const source = readFileSync(new URL(`../../specs/${file}`, import.meta.url), 'utf8');
+    return [...source.matchAll(/ from '([^.'][^']*)'/g)].map(([, name]) => name);
+  });
+  expect(new Set(packages)).toEqual(new Set(['faultline', 'xstate']));
 });

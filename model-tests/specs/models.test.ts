@@ -1,12 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { checkSync, modelOf } from '#faultline';
+import { checkSync } from '#faultline';
 import { expect, it } from 'vitest';
 import { withOnly } from '../support/caught.ts';
 import { textbookModels } from '../support/models.ts';
 import { resultIn } from '../support/results.ts';
-import { importsOf } from '../support/spec-imports.ts';
-
-const ids = Object.keys(textbookModels);
 
 // These sizes of the specs have no extension that changes a step, so the model must have their recorded states.
 it.each([
@@ -42,25 +38,4 @@ it("Raft's model holds in its bounds, and refuses requests of old terms", () => 
     /on\.(requestVote\[2|appendEntries\[1)\]/.test(name),
   );
   expect(refusals.map(({ exercised }) => exercised)).toEqual([true, true]);
-});
-
-it.each(ids)('The model of %s has the charts of its files, unaltered', async (id) => {
-  const files = importsOf(`${id}/model.ts`).filter((file) => /\/(chart|server)\.ts$/.test(file));
-  const modules = await Promise.all(
-    files.map((file) => import(/* @vite-ignore */ `../../specs/${file}`) as Promise<object>),
-  );
-  const written = modules.flatMap((module): unknown[] => Object.values(module));
-  for (const { chart } of modelOf(textbookModels[id]!).processes) expect(written).toContain(chart);
-});
-
-it.each(ids)('The model of %s needs only files beside it, Faultline and XState', (id) => {
-  const files = [`${id}/model.ts`, ...importsOf(`${id}/model.ts`)];
-  expect(files.filter((file) => !new RegExp(`^${id}/(?!spec)[\\w-]+\\.ts$`).test(file))).toEqual(
-    [],
-  );
-  const packages = files.flatMap((file) => {
-    const source = readFileSync(new URL(`../../specs/${file}`, import.meta.url), 'utf8');
-    return [...source.matchAll(/ from '([^.'][^']*)'/g)].map(([, name]) => name);
-  });
-  expect(new Set(packages)).toEqual(new Set(['faultline', 'xstate']));
 });

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { CheckJson, Protocol, Verdict } from '#faultline';
+import type { CheckJson, Verdict } from '#faultline';
 import type { CatchingSizes } from '../../src/docgen/catching-sizes.ts';
 import type { RecordedVerdicts } from '../../src/docgen/recorded.ts';
 
@@ -88,22 +88,6 @@ export function resultIn(spec: string, size: string): SizeResult {
   if (result === undefined)
     throw new Error(`specs/${spec}/results/results.json lacks size "${size}".`);
   return result;
-}
-
-/** The length of the counterexample or witness of each property in one size. */
-export function lengthsIn(
-  spec: string,
-  size: string,
-): Readonly<Record<string, number | undefined>> {
-  const { properties = {} } = resultIn(spec, size);
-  return Object.fromEntries(Object.entries(properties).map(([name, { steps }]) => [name, steps]));
-}
-
-/** The length that a protocol declares for the shortest counterexample of each mutation. */
-export function lengthsOfMutations({
-  mutations,
-}: Protocol): Readonly<Record<string, number | undefined>> {
-  return Object.fromEntries(Object.entries(mutations).map(([name, { steps }]) => [name, steps]));
 }
 
 /** Summarizes a check as in `results.json`. */

@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { describe, it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { databaseTransaction } from '../spec.ts';
 
 describe('A distributed transaction', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('database-transaction', 'tiny')).toMatchObject({
+    expectLengths(databaseTransaction, 'tiny', {
       // Begin; prepare, log entry and vote of each shard; the decision; a commit to each shard.
       canCommit: 1 + 2 * 3 + 1 + 2,
       // Begin; the votes are late; the decision; an abort to each shard.

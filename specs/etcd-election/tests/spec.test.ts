@@ -1,11 +1,13 @@
-import { describe, expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { describe, it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { etcdElection } from '../spec.ts';
 
 // To lead takes five steps: campaign, its transaction, the answer, the query for older keys, the answer.
 const toLead = 5;
+
 describe('An etcd election', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('etcd-election', 'small')).toMatchObject({
+    expectLengths(etcdElection, 'small', {
       // The lease of the first leader expires without its knowledge.
       oneLeader: toLead + 1 + toLead,
       // A candidate needs as many steps to wait as to lead.

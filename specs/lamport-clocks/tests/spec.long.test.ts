@@ -2,6 +2,7 @@ import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { lamportClocks } from '../spec.ts';
 import { verdictsOf } from '../../../model-tests/compared-with/published-models/counts.ts';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
 
 const promises = [
   'mutex',
@@ -17,6 +18,19 @@ const possibilities = ['canFinish', 'canQueue', 'canTie', 'canDifferUnrelated'];
 
 const allHold = Object.fromEntries([...promises, ...possibilities].map((name) => [name, 'holds']));
 describe('Lamport clocks', () => {
+  it('has witnesses of the expected lengths', () => {
+    expectLengths(lamportClocks, 'tiny', {
+      // In each of two rounds of two processes: want, request, acknowledgement, exit. Every release except the last is
+      // followed by a message on the same channel, so it has to be received.
+      canFinish: 2 * 2 * 4 + 3,
+      // Both want to enter; the request and the acknowledgement of the first.
+      canQueue: 2 + 2,
+      canTie: 2,
+      // One process wants to enter, is acknowledged, enters, leaves and wants to enter again. The other wants to enter at 2.
+      canDifferUnrelated: 1 + 2 + 1 + 1 + 1,
+    });
+  });
+
   it('are equal for concurrent requests if both processes start with a request', () => {
     const result = checkSync(lamportClocks, { parameters: { processes: 2, rounds: 1 } });
     expect(result.verdict).toBe('holds');

@@ -4,6 +4,7 @@ import type { AnyStateMachine } from 'xstate';
 import { leaderLease } from '../spec.ts';
 import { verdictsOf } from '../../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy } from '../../../model-tests/support/caught.ts';
+import { lengthsOfMutations } from '../../../model-tests/support/lengths.ts';
 
 describe('A single leader', () => {
   /** The verdict on `singleLeader`, the steps of a shortest counterexample, and the verdict on `epochUnique`. */
@@ -67,6 +68,26 @@ describe('A lease of 12 s', () => {
 });
 
 describe('A mutation of a leader lease', () => {
+  it('takes the expected numbers of steps', () => {
+    expect(lengthsOfMutations(leaderLease)).toEqual({
+      // Three steps to lead; 4 ticks; the timeout, which is ignored; the lease expires; the other candidate leads.
+      'ignores-deadline': 3 + 4 + 2 + 3,
+      // Three steps to lead, within 2 ticks; 2 more, and the lease expires; the other candidate leads.
+      'deadline-from-reply': 3 + 5 + 3,
+      // Three steps to lead, and step down; the other candidate is refused in each tick.
+      'no-expiry': 3 + 1 + 5 + 6,
+      // Three steps to lead; 4 ticks, and the lease expires; the other candidate leads.
+      'no-margin': 3 + 5 + 3,
+      // The same, but in one of the ticks, the store's clock moves by two.
+      'clock-lag-no-margin': 3 + 4 + 3,
+      // Lead, act and step down; 4 ticks, and the lease expires; the other candidate leads and acts; both writes arrive,
+      // the last one first.
+      'no-fence': 3 + 2 + 5 + 3 + 1 + 2,
+      // Lead, and step down; 4 ticks, and the lease expires; the other candidate leads.
+      'epoch-not-incremented': 3 + 1 + 5 + 3,
+    });
+  });
+
   it.each([
     { name: 'ignores-deadline', parameters: { candidates: 1 }, why: 'there is no other candidate' },
     { name: 'clock-lag-no-margin', parameters: { drifts: 0 }, why: 'no clock is wrong' },

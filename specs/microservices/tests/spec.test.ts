@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { describe, it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { microservices } from '../spec.ts';
 
 describe('Microservices with a lock and a saga', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('microservices', 'tiny')).toMatchObject({
+    expectLengths(microservices, 'tiny', {
       // Job, acquire, granted, claim, claimed; append, appended, exec, ok; the last append; the lock expires.
       canFinish: 5 + 4 + 1 + 1,
       // Job, acquire, granted, claim, claimed, append, appended by one worker; expiry; all steps of the other worker.

@@ -12,8 +12,35 @@ import {
   labelsOf,
   replayedLabels,
 } from '../../../model-tests/support/caught.ts';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+
+// A replica starts an election, and a prepare and a promise are delivered.
+const phase1 = 3;
+
+// A command, an accept and its answer; then both other replicas learn that it is chosen.
+const command = 1 + 2 + 2;
 
 describe('Multi-Paxos', () => {
+  it('has witnesses of the expected lengths', () => {
+    expectLengths(multiPaxos, 'tiny', {
+      canFill: phase1 + command,
+      // A leader accepts a command itself, and reports it in the next election.
+      canTakeOver: phase1 + 1 + phase1,
+      canRecover: 2 + phase1 + command,
+    });
+    expectLengths(multiPaxos, 'small', {
+      canFill: phase1 + 2 * command,
+      canTakeOver: phase1 + 1 + phase1,
+      // A command is accepted; the next leader takes it over, and another command is accepted.
+      canShare: phase1 + 2 + phase1 + 2,
+      // Only the second of two commands is accepted. A leader that learns only of that one fills the first slot with a no-op.
+      canFillGap: phase1 + 3 + phase1 + 1,
+      canPipeline: phase1 + 3,
+    });
+    // Two elections; the second leader takes over the write. The write and the read are each accepted in their own slot.
+    expectLengths(multiPaxos, 'clients', { canRead: phase1 + 1 + phase1 + 1 + 2 + 2 });
+  });
+
   it('has the counts of a search that takes one step at a time', () => {
     const parameters = { slots: 1, ballots: 1, crashes: 0 };
     const { counts } = naiveSearch(multiPaxos, parameters);

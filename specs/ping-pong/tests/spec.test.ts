@@ -1,8 +1,9 @@
-import { expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { pingPong } from '../spec.ts';
 
 it('has witnesses of the expected lengths', () => {
-  expect(lengthsIn('ping-pong', 'small')).toMatchObject({
+  expectLengths(pingPong, 'small', {
     // Two rounds. Each begins, and has a ping and a pong for each of two pongers.
     canFinish: 2 * (1 + 2 * 2),
     // A message is lost, and sent again after a timeout.

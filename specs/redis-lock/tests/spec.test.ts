@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { describe, it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { redisLock } from '../spec.ts';
 
 describe('A Redis lock', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('redis-lock', 'extended')).toMatchObject({
+    expectLengths(redisLock, 'extended', {
       // Acquire, set, ok; release, delete; acquire, set, ok.
       canHoldInTurn: 3 + 2 + 3,
       // Acquire, set, ok; extend, compare and expire, extended.

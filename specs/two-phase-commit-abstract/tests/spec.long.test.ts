@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { verdictsOf } from '../../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy } from '../../../model-tests/support/caught.ts';
 import { twoPhaseCommitAbstract, type resourceManager } from '../spec.ts';
+import { resultsOf } from '../../../model-tests/support/results.ts';
 
 type Roles = { readonly resourceManager: ReturnType<typeof role<typeof resourceManager, number>> };
 
@@ -45,6 +46,21 @@ function mayHappen(change: string | undefined, now: readonly (string | undefined
   }
 }
 describe('Two-phase commit, abstract', () => {
+  // Before the decision, a resource manager has 4 states: working, aborted, prepared, or prepared and known to be so
+  // by the transaction manager. After a commit it has 2 states, after an abort 6. That makes 4ⁿ + 2ⁿ + 6ⁿ states.
+  // There are (n+1)4ⁿ + 1 enabled steps before the decision, n2ⁿ after a commit, 8n6ⁿ⁻¹ after an abort, plus the
+  // initial state. `model-tests/specs/results.*` compare the recorded counts with real checks.
+  it.each(Object.entries(resultsOf('two-phase-commit-abstract')))(
+    'has the expected counts in size %s',
+    (size, counts) => {
+      const n = Number(twoPhaseCommitAbstract.sizes[size]?.resourceManagers);
+      expect(counts).toMatchObject({
+        distinct: 4 ** n + 2 ** n + 6 ** n,
+        generated: (n + 1) * 4 ** n + 1 + n * 2 ** n + 8 * n * 6 ** (n - 1) + 1,
+      });
+    },
+  );
+
   it.each([1, 2, 3, 4])('takes only steps that TCommit.tla allows: %i managers', (count) => {
     const parameters = { resourceManagers: count };
     const result = checkSync(refined, { parameters });

@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { describe, it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { twoPhaseCommit } from '../spec.ts';
 
 describe('Two-phase commit', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('two-phase-commit', 'tiny')).toMatchObject({
+    expectLengths(twoPhaseCommit, 'tiny', {
       // Begin; prepare, choice and vote of each participant; a commit to each.
       canCommit: 1 + 2 * 3 + 2,
       // Begin; a timeout, before any prepare is delivered; an abort to each participant.

@@ -1,8 +1,22 @@
 import { checkSync, propertiesFor } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { vectorClocks, type roles } from '../spec.ts';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
 
 describe('Vector clocks', () => {
+  it('has witnesses of the expected lengths', () => {
+    expectLengths(vectorClocks, 'small', {
+      // Two processes act.
+      canBeConcurrent: 2,
+      // The first process sends to the second, and the second to the third. Both messages are delivered.
+      canRelay: 4,
+      // A crash and a restart; each of three processes sends, and each receives.
+      canGoOn: 2 + 2 * 3,
+    });
+    // Two messages are sent, and the later one is delivered.
+    expectLengths(vectorClocks, 'tiny', { canOvertake: 3 });
+  });
+
   it.each([{ loss: { max: 1 } }, { duplication: { max: 1 } }])(
     'satisfy their properties in a network with %o',
     (faults) => {

@@ -1,10 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, it } from 'vitest';
 import { zookeeperDiscovery } from '../spec.ts';
-import { lengthsIn, lengthsOfMutations } from '../../../model-tests/support/results.ts';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
 
 describe('ZooKeeper service discovery', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('zookeeper-discovery', 'tiny')).toMatchObject({
+    expectLengths(zookeeperDiscovery, 'tiny', {
       // To register: ready, create. To find an instance: getChildren, children, getData, data.
       canKnowAll: 2 + 4,
       // The same, followed by a crash.
@@ -15,26 +15,6 @@ describe('ZooKeeper service discovery', () => {
       canComeBack: 2 + 4 + 2 + 2 + 4,
       // Register; the instance is found; crash, partition, noPong.
       canBeOld: 2 + 4 + 3,
-    });
-  });
-});
-
-describe('A mutation of ZooKeeper service discovery', () => {
-  it('takes the expected numbers of steps', () => {
-    expect(lengthsOfMutations(zookeeperDiscovery)).toEqual({
-      // Register; a crash, and the session ends.
-      'persistent-node': 2 + 2,
-      // Ready; partition, the session ends, heal, sessionExpired; the pending request, open, opened;
-      // getChildren, children.
-      'no-reregister': 1 + 4 + 3 + 2,
-      // Register; the instance is found; partition, noPong.
-      'loss-is-empty': 2 + 4 + 2,
-      // Create.
-      'register-before-ready': 1,
-      // GetChildren, children; register.
-      'no-watch': 2 + 2,
-      // Register; getChildren, children; the other provider registers; nodeChildrenChanged; getData, data.
-      'no-relist': 2 + 2 + 2 + 1 + 2,
     });
   });
 });

@@ -4,8 +4,25 @@ import { zookeeperElection } from '../spec.ts';
 import { naiveSearch } from '../../../model-tests/compared-with/naive-checker/naive-search.ts';
 import { countsOf } from '../../../model-tests/compared-with/published-models/counts.ts';
 import { caughtBy } from '../../../model-tests/support/caught.ts';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+
+// To lead: volunteer, create, created, getChildren, children, getData, data, setData, dataSet.
+const toLead = 9;
 
 describe('A ZooKeeper leader election', () => {
+  it('has witnesses of the expected lengths', () => {
+    expectLengths(zookeeperElection, 'tiny', {
+      // To wait: volunteer, create, created, getChildren, children, exists, stat.
+      canLead: toLead + 7,
+      // The same, with resign, delete and deleted in between.
+      canResign: toLead + 3 + toLead,
+      // The first candidate need not learn that it leads; a crash, and the session ends.
+      canFollowDead: toLead - 1 + 2 + toLead,
+    });
+    // One candidate leads, and is partitioned; its session ends; the other leads.
+    expectLengths(zookeeperElection, 'small', { oneLeader: toLead + 2 + toLead });
+  });
+
   it('lets a candidate volunteer again with another session', () => {
     const parameters = { candidates: 1, sessions: 2, crashes: 0, partitions: 1 };
     const { coverage, properties } = checkSync(zookeeperElection, { parameters });

@@ -1,23 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { etcdWatch } from '../spec.ts';
-import { lengthsIn, lengthsOfMutations } from '../../../model-tests/support/results.ts';
-
-describe('An etcd watch', () => {
-  it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('etcd-watch', 'tiny')).toMatchObject({
-      // To read: the range request and its answer. Disconnect; both watches arrive; a write and its transaction.
-      canResume: 2 + 1 + 2 + 2,
-      // Read; two writes and their transactions, with an answer; the first is compacted; the watch arrives.
-      canBeCanceled: 2 + 2 * 2 + 1 + 1 + 1,
-      // The same; the watch is canceled; the range request.
-      canMissMiddle: 9 + 1 + 1,
-      // A key is changed and read; the watch; the answer to the writer; a change to another key; a progress notification.
-      canBeTakenFurther: 2 + 2 + 1 + 1 + 2 + 1,
-    });
-    // Read and watch; three writes and their transactions, with two answers; a slow watcher, and a compaction.
-    expect(lengthsIn('etcd-watch', 'lagging').canBeTooSlow).toBe(2 + 1 + 3 * 2 + 2 + 3);
-  });
-});
+import { lengthsOfMutations } from '../../../model-tests/support/lengths.ts';
 
 describe('A mutation of an etcd watch', () => {
   it('takes the expected numbers of steps', () => {

@@ -1,23 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { zookeeperElection } from '../spec.ts';
-import { lengthsIn, lengthsOfMutations } from '../../../model-tests/support/results.ts';
-
-// To lead: volunteer, create, created, getChildren, children, getData, data, setData, dataSet.
-const toLead = 9;
-describe('A ZooKeeper leader election', () => {
-  it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('zookeeper-election', 'tiny')).toMatchObject({
-      // To wait: volunteer, create, created, getChildren, children, exists, stat.
-      canLead: toLead + 7,
-      // The same, with resign, delete and deleted in between.
-      canResign: toLead + 3 + toLead,
-      // The first candidate need not learn that it leads; a crash, and the session ends.
-      canFollowDead: toLead - 1 + 2 + toLead,
-    });
-    // One candidate leads, and is partitioned; its session ends; the other leads.
-    expect(lengthsIn('zookeeper-election', 'small').oneLeader).toBe(toLead + 2 + toLead);
-  });
-});
+import { lengthsOfMutations } from '../../../model-tests/support/lengths.ts';
 
 describe('A mutation of a ZooKeeper leader election', () => {
   it('takes the expected numbers of steps', () => {

@@ -1,12 +1,13 @@
-import { describe, expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { describe, it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { threePhaseCommit } from '../spec.ts';
 
 // To collect all votes: begin; canCommit, choice and vote of each participant.
 const votes = 1 + 2 * 3;
 
 describe('Three-phase commit', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('three-phase-commit', 'tiny')).toMatchObject({
+    expectLengths(threePhaseCommit, 'tiny', {
       // preCommit, ack and commit of each participant.
       canCommit: votes + 2 * 3,
       // Begin; canCommit and choice of one participant, which says no; no and abort are delivered.

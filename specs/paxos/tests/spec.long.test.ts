@@ -1,12 +1,13 @@
-import { describe, expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { describe, it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { paxos } from '../spec.ts';
 
 // A proposer begins; two acceptors receive its prepare, and it receives their promises.
 const phase1 = 1 + 2 + 2;
 
 describe('Paxos', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('paxos', 'small')).toMatchObject({
+    expectLengths(paxos, 'small', {
       // Two acceptors accept, and the learner receives both votes.
       canLearn: phase1 + 2 + 2,
       // One acceptor accepts, and the second proposer learns of that.
@@ -23,7 +24,7 @@ describe('Paxos', () => {
   it('violates agreement if an acceptor loses its durable data', () => {
     // As with data that is never written: two acceptors promise and accept twice, and one crashes and restarts.
     const chosenTwice = 2 * (phase1 + 2) + 2;
-    expect(lengthsIn('paxos', 'amnesic')).toMatchObject({
+    expectLengths(paxos, 'amnesic', {
       agreement: chosenTwice,
       refinesConsensus: chosenTwice,
       safeProposals: 2 * (phase1 + 2),

@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
-import { lengthsIn } from '../../../model-tests/support/results.ts';
+import { describe, it } from 'vitest';
+import { expectLengths } from '../../../model-tests/support/lengths.ts';
+import { etcdLock } from '../spec.ts';
 
 describe('An etcd lock', () => {
   it('has witnesses of the expected lengths', () => {
-    expect(lengthsIn('etcd-lock', 'small')).toMatchObject({
+    expectLengths(etcdLock, 'small', {
       // To hold the lock: a lock request, its transaction, the answer. To wait: the same, and the older key is found.
       canQueue: 3 + 5,
       // In between, an unlock and its transaction. Then the client finds no older key, but its own.
