@@ -35,7 +35,7 @@ const slowest = [
   'bounds/bounds',
   'random-walks/runs',
   'zones/random',
-  'explicit/workers',
+  'plain/workers',
   'lab/openings',
 ].map((name) => `/${name}${endings.slow}`);
 

@@ -64,7 +64,7 @@ const crashing: BenchModel = {
   parameters: { participants: 3, crashes: 3 },
 };
 
-/** The explicit search that the symbolic ones are compared with. */
+/** The plain search that the symbolic ones are compared with. */
 export const yardstick = abstract(9);
 
 const symbolic = (spec: string, about: string, choices: Partial<BenchModel>): BenchModel => ({

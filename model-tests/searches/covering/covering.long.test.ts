@@ -563,7 +563,7 @@ describe('A bound on copies', () => {
     ).toBe('holds in bounds');
   });
 
-  it('answers for a single pile of heartbeats', () => {
+  it('answers for unbounded copies of a single heartbeat', () => {
     const beater = createMachine({
       initial: 'up',
       states: {

@@ -62,8 +62,8 @@ export function withoutLiveness(protocol: Protocol): Protocol {
   return { ...protocol, properties, expectationsFor };
 }
 
-/** The explicit search to its end, with the obsolete messages that the symbolic one keeps. */
-export function explicitly(protocol: Protocol, options: CheckOptions = {}): CheckResult {
+/** The plain search to its end, with the obsolete messages that the symbolic one keeps. */
+export function withPlainSearch(protocol: Protocol, options: CheckOptions = {}): CheckResult {
   const run = new CheckRun(modelOf(protocol, options), {
     ...options,
     keepGoing: true,

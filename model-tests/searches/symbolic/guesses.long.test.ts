@@ -1,7 +1,7 @@
 import { defineProtocol, role, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { agreedIn, explicitly, withDiagrams } from './comparison.ts';
+import { agreedIn, withPlainSearch, withDiagrams } from './comparison.ts';
 
 interface Dial {
   readonly context: { readonly value: number; readonly marks: ReadonlySet<string> };
@@ -55,7 +55,7 @@ describe('A symbolic search', () => {
     const protocol = dials(2, holds);
     const result = await withDiagrams(protocol, { keepGoing: true });
     expect(result.verdict).toBe('violated');
-    expect(agreedIn(result)).toEqual(agreedIn(explicitly(protocol)));
+    expect(agreedIn(result)).toEqual(agreedIn(withPlainSearch(protocol)));
   });
 
   it('is exact if the test of view.count sees one order of a Set among many', async () => {

@@ -1,7 +1,7 @@
 import { defineProtocol, role, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { agreedIn, explicitly, harshTuning, withDiagrams } from './comparison.ts';
+import { agreedIn, withPlainSearch, harshTuning, withDiagrams } from './comparison.ts';
 
 interface Seat {
   readonly context: { readonly next: string; readonly isFirst: boolean };
@@ -173,7 +173,7 @@ describe('A property in a symbolic search', () => {
       }),
       properties: ({ invariant }) => ({ asked: invariant('it is so', holds as never) }),
     });
-    const expected = agreedIn(explicitly(protocol));
+    const expected = agreedIn(withPlainSearch(protocol));
     for (const tuning of [{}, harshTuning(1), harshTuning(2)]) {
       expect(agreedIn(await withDiagrams(protocol, { keepGoing: true }, tuning))).toEqual(expected);
     }

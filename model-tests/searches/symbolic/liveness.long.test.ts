@@ -14,7 +14,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { progressText } from '../../../src/cli/progress.ts';
 import type { CheckProgress } from '../../../src/engine/verdict/verdict.ts';
-import { agreedIn, explicitly, harshTuning, withDiagrams } from './comparison.ts';
+import { agreedIn, withPlainSearch, harshTuning, withDiagrams } from './comparison.ts';
 import { livenessAtRandom } from './random-liveness.ts';
 
 /** `SYMBOLIC_SAMPLES=5000` compares more. */
@@ -61,20 +61,16 @@ function workers(count: number, more: object = {}): Protocol {
 const verdictsIn = ({ properties }: CheckResult) => properties.map(({ verdict }) => verdict);
 
 describe('Liveness in a symbolic search', () => {
-  it(
-    'agrees with the explicit search on random protocols',
-    { timeout: 3000 * samples },
-    async () => {
-      const verdicts: string[] = [];
-      for await (const { index, explicit, symbolic } of livenessAtRandom(20_261_227, samples)) {
-        expect(agreedIn(symbolic), `protocol ${index}`).toEqual(agreedIn(explicit));
-        if (symbolic.symbolic !== undefined) verdicts.push(...verdictsIn(symbolic));
-      }
-      const violated = verdicts.filter((verdict) => verdict === 'violated');
-      expect(verdicts.length).toBeGreaterThan(3 * samples);
-      expect(violated.length).toBeGreaterThan(verdicts.length / 3);
-    },
-  );
+  it('agrees with the plain search on random protocols', { timeout: 3000 * samples }, async () => {
+    const verdicts: string[] = [];
+    for await (const { index, plain, symbolic } of livenessAtRandom(20_261_227, samples)) {
+      expect(agreedIn(symbolic), `protocol ${index}`).toEqual(agreedIn(plain));
+      if (symbolic.symbolic !== undefined) verdicts.push(...verdictsIn(symbolic));
+    }
+    const violated = verdicts.filter((verdict) => verdict === 'violated');
+    expect(verdicts.length).toBeGreaterThan(3 * samples);
+    expect(violated.length).toBeGreaterThan(verdicts.length / 3);
+  });
 
   it('tells weak from strong fairness in 4^16 states, with a lasso that replays', async () => {
     const protocol = workers(16);
@@ -100,7 +96,7 @@ describe('Liveness in a symbolic search', () => {
     expect(result.properties.find(({ kind }) => kind === 'alwaysEventually')?.verdict).toBe(
       'violated',
     );
-    expect(agreedIn(result)).toEqual(agreedIn(explicitly(protocol)));
+    expect(agreedIn(result)).toEqual(agreedIn(withPlainSearch(protocol)));
   });
 
   it('reports the waiting behaviors that a constraint cuts off', async () => {
@@ -132,7 +128,7 @@ describe('Liveness in a symbolic search', () => {
     const { trace, stepsToBounds } = result.properties[0]!.cutOff!;
     expect([trace?.steps.length, stepsToBounds]).toEqual([1, 3]);
     expect(verdictsIn(result)).toEqual(['holds in bounds', 'holds in bounds']);
-    expect(agreedIn(result)).toEqual(agreedIn(explicitly(protocol)));
+    expect(agreedIn(result)).toEqual(agreedIn(withPlainSearch(protocol)));
   });
 
   it('reports an error of a predicate with a shortest trace', async () => {
@@ -177,7 +173,7 @@ describe('Liveness in a symbolic search', () => {
       expect(line).toMatch(/^symbolic: deciding strongly, round 1 /);
       expect([result.ending, result.verdict]).toEqual([ending, 'violated']);
       // A last look at the first states finds the cycles, but proves nothing.
-      const [, ...liveness] = verdictsIn(explicitly(workers(4)));
+      const [, ...liveness] = verdictsIn(withPlainSearch(workers(4)));
       const found = liveness.map((verdict) => (verdict === 'violated' ? verdict : 'unknown'));
       expect(verdictsIn(result)).toEqual(['holds', ...found]);
     },

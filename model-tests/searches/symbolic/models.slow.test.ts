@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import type { CheckOptions, Protocol } from '#faultline';
 import { expect, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';
-import { agreedIn, explicitly, withDiagrams } from './comparison.ts';
+import { agreedIn, withPlainSearch, withDiagrams } from './comparison.ts';
 
 /** With `SYMBOLIC_ALL=1`, every model is compared that has up to 30,000 states. Otherwise, every ninth with up to 15,000. */
 const isAll = process.env.SYMBOLIC_ALL === '1';
@@ -28,7 +28,7 @@ const groups: Readonly<Record<string, readonly Choice[]>> = {
   'published models': (await published()).map((protocol) => [protocol, {}]),
 };
 
-/** How many of the chosen models the explicit search finishes. */
+/** How many of the chosen models the plain search finishes. */
 const comparedCounts: Readonly<Record<string, number>> = {
   'bundled specs': 4,
   mutations: 22,
@@ -36,15 +36,15 @@ const comparedCounts: Readonly<Record<string, number>> = {
 };
 
 for (const [group, all] of Object.entries(groups)) {
-  it(`agrees with the explicit search on ${group}`, { timeout: 3_600_000 }, async () => {
+  it(`agrees with the plain search on ${group}`, { timeout: 3_600_000 }, async () => {
     const chosen = all.filter((_, at) => isAll || at % 9 === 0);
     let compared = 0;
     for (const [protocol, options] of chosen) {
-      const explicit = explicitly(protocol, { ...options, statesMax });
-      if (explicit.ending !== 'complete') continue;
+      const plain = withPlainSearch(protocol, { ...options, statesMax });
+      if (plain.ending !== 'complete') continue;
       const symbolic = await withDiagrams(protocol, { ...options, keepGoing: true });
       const name = `${protocol.id} ${JSON.stringify(options)}`;
-      expect.soft(agreedIn(symbolic), name).toEqual(agreedIn(explicit));
+      expect.soft(agreedIn(symbolic), name).toEqual(agreedIn(plain));
       compared += 1;
     }
     if (isAll) console.log(`Compared ${compared} of ${chosen.length} ${group}.`);

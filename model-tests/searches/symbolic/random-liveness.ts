@@ -55,10 +55,10 @@ type Case = typeof cases extends fc.Arbitrary<infer Value> ? Value : never;
 export async function* livenessAtRandom(seed: number, count: number) {
   for (const [index, drawn] of fc.sample(cases, { seed, numRuns: count }).entries()) {
     const protocol = protocolOf(drawn, index);
-    const explicit = checkSync(protocol, { search: 'breadth-first', statesMax, keepGoing: true });
-    if (explicit.ending !== 'complete') continue;
+    const plain = checkSync(protocol, { search: 'breadth-first', statesMax, keepGoing: true });
+    if (plain.ending !== 'complete') continue;
     const tuning = index % 4 === 0 ? {} : harshTuning(seed + index);
-    yield { index, explicit, symbolic: await withDiagrams(protocol, { keepGoing: true }, tuning) };
+    yield { index, plain, symbolic: await withDiagrams(protocol, { keepGoing: true }, tuning) };
   }
 }
 
@@ -68,10 +68,10 @@ function protocolOf(drawn: Case, index: number): Protocol {
     return protocolOfWalker(drawn.walker, { first: ltlText(first), second: ltlText(second) });
   }
   const sketch = index % 3 === 0 ? smaller(drawn.sketch, index / 3) : drawn.lively;
-  const plain = protocolFromSketch(sketch);
+  const basic = protocolFromSketch(sketch);
   const claim = claimOf(
-    plain,
-    drawn.fairness.filter((one) => isKnown(plain, one)),
+    basic,
+    drawn.fairness.filter((one) => isKnown(basic, one)),
   );
   const { ltl, alwaysReachable } = propertiesFor<Record<string, never>>();
   const ltlOf = (formula: LtlFormula) => {
@@ -80,14 +80,14 @@ function protocolOf(drawn: Case, index: number): Protocol {
     return ltl('random', formulated, { fairness: claim.fairness });
   };
   // Beyond a constraint, the search for a goal can take seconds.
-  const hasGoal = plain.constraint === undefined || index % 10 === 0;
+  const hasGoal = basic.constraint === undefined || index % 10 === 0;
   const properties = {
-    ...withClaim(plain, claim).properties,
+    ...withClaim(basic, claim).properties,
     first: ltlOf(first),
     second: ltlOf(second),
     ...(hasGoal && { alwaysReachable: alwaysReachable('random', claim.q) }),
   };
-  return { ...plain, properties };
+  return { ...basic, properties };
 }
 
 /** An assumption about a name that no chart has is an error. */

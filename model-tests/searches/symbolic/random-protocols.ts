@@ -22,17 +22,17 @@ export async function* comparedAtRandom(seed: number, count: number) {
   for (const [index, drawn] of fc.sample(protocolSketch, { seed, numRuns: count }).entries()) {
     const sketch = smaller(drawn, index);
     const protocol = withCounting(protocolFromSketch(sketch), sketch, index);
-    const explicit = checkSync(protocol, { search: 'breadth-first', statesMax, keepGoing: true });
-    if (explicit.ending !== 'complete') continue;
+    const plain = checkSync(protocol, { search: 'breadth-first', statesMax, keepGoing: true });
+    if (plain.ending !== 'complete') continue;
     const tuning = index % 4 === 0 ? {} : harshTuning(seed + index);
     const symbolic = await withDiagrams(protocol, { keepGoing: true }, tuning);
-    yield { index, sketch, explicit, symbolic };
+    yield { index, sketch, plain, symbolic };
   }
 }
 
 /** What the results for a random protocol must agree on. */
 export function agreedAtRandom(result: Parameters<typeof agreedIn>[0]) {
-  // With a constraint, the explicit search also counts some steps from states outside it.
+  // With a constraint, the plain search also counts some steps from states outside it.
   const { complete, items } = result.coverage;
   return {
     ...agreedIn(result),

@@ -15,7 +15,13 @@ import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import type { CheckProgress } from '../../../src/engine/verdict/verdict.ts';
 import { checkText } from '../../../src/api/reports.ts';
 import { plainPalette } from '../../../src/report/text-layout.ts';
-import { agreedIn, explicitly, harshTuning, withDiagrams, withoutLiveness } from './comparison.ts';
+import {
+  agreedIn,
+  withPlainSearch,
+  harshTuning,
+  withDiagrams,
+  withoutLiveness,
+} from './comparison.ts';
 
 interface Counted {
   readonly context: { readonly value: number };
@@ -78,7 +84,7 @@ describe('The symbolic search', () => {
     expect([result.verdict, ...stepsIn(result)]).toEqual(['holds', undefined, 25, 8]);
   });
 
-  it('lets the explicit search answer for a small model and for a shallow bug', async () => {
+  it('lets the plain search answer for a small model and for a shallow bug', async () => {
     const small = await check(twoPhaseCommit, { size: 'tiny', symbolic: true });
     expect(small).toMatchObject({ verdict: 'holds', distinctStates: 8041 });
     const isIdle = (view: View) => view.all('counter').every((one) => !isFull(one));
@@ -117,7 +123,7 @@ describe('The symbolic search', () => {
     });
     const result = await withDiagrams(protocol);
     expect(result.properties[0]?.why).toContain('time stops');
-    expect(agreedIn(result)).toEqual(agreedIn(explicitly(protocol)));
+    expect(agreedIn(result)).toEqual(agreedIn(withPlainSearch(protocol)));
   });
 
   it('starts again if a chart tells merged states apart', async () => {
@@ -179,7 +185,7 @@ describe('view.count', () => {
     const protocol = counters(4, holds);
     const result = await withDiagrams(protocol, { keepGoing: true }, harshTuning(1));
     expect(result.verdict).toBe('violated');
-    expect(agreedIn(result)).toEqual(agreedIn(explicitly(protocol)));
+    expect(agreedIn(result)).toEqual(agreedIn(withPlainSearch(protocol)));
   });
 });
 

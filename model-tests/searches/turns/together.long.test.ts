@@ -18,7 +18,7 @@ describe('A timestamp that nothing reads', () => {
     ['in a context', { parameters: { stamp: 'context' } }],
     ['in a message', { parameters: { stamp: 'message' } }],
     [
-      'beside a pile of messages',
+      'beside unbounded messages',
       { parameters: { stamp: 'context', fixed: true }, faults: { crash } },
     ],
     ['from a search for low memory', { parameters: { stamp: 'context' }, search: 'depth-first' }],

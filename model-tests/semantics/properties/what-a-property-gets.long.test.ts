@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine, raise, setup } from 'xstate';
 import {
   agreedIn,
-  explicitly,
+  withPlainSearch,
   withDiagrams,
   withoutLiveness,
 } from '../../searches/symbolic/comparison.ts';
@@ -156,7 +156,7 @@ describe('A memoized selector', () => {
   it('does so in a symbolic search, too', async () => {
     const safety = withoutLiveness(protocol);
     const symbolic = await withDiagrams(safety, { keepGoing: true });
-    expect(agreedIn(symbolic)).toEqual(agreedIn(explicitly(safety)));
+    expect(agreedIn(symbolic)).toEqual(agreedIn(withPlainSearch(safety)));
   });
 
   it('does so in random walks, too', () => {
