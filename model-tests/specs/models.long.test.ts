@@ -1,7 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { checkSync, modelOf } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { readFileSync } from 'node:fs';
 import { faultline } from '../interfaces/cli/support/faultline.ts';
 import { scratchProject } from '../interfaces/cli/support/scratch-project.ts';
 import { withOnly } from '../support/caught.ts';

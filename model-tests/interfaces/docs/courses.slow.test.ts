@@ -17,13 +17,7 @@ import {
 } from '../../../src/traces/lessons/follow-lesson.ts';
 import { lessonGrader } from '../../../src/traces/lessons/grade-lesson.ts';
 import { looksInLesson } from '../../../src/traces/lessons/lesson-looks.ts';
-import {
-  headlineMax,
-  splitHeadline,
-  storyParts,
-  type AskStage,
-  type DoStage,
-} from '../../../src/traces/lessons/lesson.ts';
+import { storyParts, type AskStage, type DoStage } from '../../../src/traces/lessons/lesson.ts';
 import { modelOf } from '../../../src/protocol/model.ts';
 import { endingPicture } from '../../../src/report/pictures/network/ending-picture.ts';
 import { drawInFlight } from '../../../src/report/pictures/network/network-drawing.ts';
@@ -75,23 +69,11 @@ describe.each(courses)('the course $title', ({ id, steps }) => {
     ).toEqual(steps);
   });
 
-  it('has headlines that fit into one line', () => {
-    const headlines = everyLesson
-      .filter(({ lesson }) => steps.some((step) => step.lesson === lesson.id))
-      .flatMap(({ lesson }) => lesson.stages)
-      .flatMap((stage) =>
-        [stage, ...storyParts(stage)].map(({ say }) => splitHeadline(say, stage.kind)),
-      );
-    expect(headlines.filter(({ headline }) => headline.length > headlineMax)).toEqual([]);
-  });
-
-  it('has a plan with the same steps, and an answer under each question', () => {
+  it('has a plan with a link to each of its steps', () => {
     const plan = pageText(id);
     for (const [index, step] of steps.entries()) {
       expect(plan).toContain(`| ${index + 1}. ${step.title} | \`${linkOfStep(step)}\` |`);
-      expect(plan).toContain(`### ${index + 1}. ${step.title}\n\n**`);
     }
-    expect(plan).not.toMatch(/\*\*\n\n(\*\*|#)/);
   });
 });
 

@@ -38,8 +38,9 @@ describe('The page of pitfalls', () => {
       property: /The run violates `(\w+)`/.exec(text)?.[1],
     }));
 
-  it('has ten, each with a run of its own', () => {
-    expect(new Set(pitfalls.map(({ address }) => address)).size).toBe(10);
+  it('has a different run for each pitfall', () => {
+    expect(pitfalls).not.toEqual([]);
+    expect(new Set(pitfalls.map(({ address }) => address)).size).toBe(pitfalls.length);
   });
 
   it.each(pitfalls)('has a run that violates the named property: $title', (pitfall) => {

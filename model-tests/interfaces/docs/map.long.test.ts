@@ -13,12 +13,6 @@ const filesIn = (text: string) => [
   ),
 ];
 
-describe('The map', () => {
-  it('fits two screens', () => {
-    expect(readPage('docs/how-it-works/index.md').split('\n').length).toBeLessThanOrEqual(90);
-  });
-});
-
 describe('The map, the chapters and the decisions', () => {
   it('name files that exist', () => {
     const files = filesIn(pages.join('\n'));

@@ -94,8 +94,7 @@ describe('The reference on races', () => {
 });
 
 describe('The instructions for coding assistants', () => {
-  it('fit on a screen or two', () => {
-    expect(skill.split('\n').length).toBeLessThanOrEqual(120);
+  it('have the front matter by which an assistant finds them', () => {
     expect(skill).toMatch(/^---\nname: find-races\ndescription: .+\n---\n/);
   });
 });

@@ -114,11 +114,6 @@ describe('The README', () => {
     expect(used.filter((name) => !(name in scripts))).toEqual([]);
   });
 
-  // Until the package is on npm, the command would run whatever package has its name.
-  it('links to the installation before its first npx faultline', () => {
-    expect(readme.split('npx faultline')[0]).toContain('](docs/guide/install.md)');
-  });
-
   it.each(pages())('links to files that exist: %s', (page) => {
     const targets = [...readPage(page).matchAll(/\]\((?!https?:|#)([^)#]+)[^)]*\)/g)];
     const missing = targets

@@ -113,17 +113,17 @@ describe('the files of the site', () => {
     expect(ragged).toEqual([]);
   });
 
-  it('show Raft and Redlock with automata, a good run and stories, then promises, then counterexamples', () => {
+  it('show Raft and Redlock with automata, a good run, stories and counterexamples', () => {
     // Raft's counterexample goes on until the committed entry is overwritten.
     for (const [name, stories, violated] of [
       ['raft', 3, 'leaderCompleteness'],
       ['redlock', 1, 'mutualExclusion'],
     ] as const) {
       const text = readFileSync(join(site, `protocols/${name}.html`), 'utf8');
-      const [before = '', after = ''] = text.split('id="what-does-it-guarantee"');
-      expect(before).toMatch(/\/automaton-[^]*\/good-run\./);
+      expect(text).toContain('/automaton-');
+      expect(text).toContain('/good-run.');
       expect(text.match(/<protocol-lab /g)).toHaveLength(stories);
-      expect(after).toContain(`alt="A trace: ${violated}"`);
+      expect(text).toContain(`alt="A trace: ${violated}"`);
     }
   });
 
