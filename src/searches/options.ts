@@ -59,7 +59,7 @@ export interface CheckOptions
 /** The additional options of an asynchronous check. */
 export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgress> {
   /**
-   * Holds sets of states as decision diagrams, if the explicit search doesn't end within a moment. This reaches far larger
+   * Holds sets of states as decision diagrams, if the plain search doesn't end within a moment. This reaches far larger
    * models where many similar processes talk to a hub, and is as exact.
    */
   readonly symbolic?: boolean | undefined;

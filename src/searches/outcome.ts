@@ -50,7 +50,7 @@ export interface StoredRun extends SearchRun {
 }
 
 /**
- * The searches that can take turns. `reduced` is the explicit search without the messages that it infers to be
+ * The searches that can take turns. `reduced` is the plain search without the messages that it infers to be
  * obsolete. `symmetric` also merges states that differ only by a permutation of symmetric processes. `covering` decides
  * safety for any number of equal messages, and `bounded` decides the other properties with a bound on these copies. If
  * something keeps growing, `cheapest` checks all runs up to a bound on timeouts and stimuli, and the `climb` samples

@@ -194,7 +194,7 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   #schedulerFor(sources: readonly GrowthSource[], max: number): Scheduler {
-    const { model, options, table, unproved, steps } = this.#ledger;
+    const { model, options, policies, unproved, steps } = this.#ledger;
     const { statesMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue } = options;
     const found = ofKind(this.#findings, 'run').map(({ property }) => property);
     const open = unproved.filter((name) => !found.includes(name));
@@ -219,7 +219,7 @@ export class BudgetedChecks implements SlicedSearch {
         isBrief: true,
         onProgress: (progress) => (this.#progress = { ...progress, budget: max }),
       },
-      { policies: () => table.given!.filter(isUsed), hasChosenBudgets: true, steps, prefersZones },
+      { policies: () => policies.filter(isUsed), hasChosenBudgets: true, steps, prefersZones },
     );
   }
 

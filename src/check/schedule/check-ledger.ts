@@ -10,9 +10,13 @@ import type { EarlyEnding } from '../../searches/outcome.ts';
 import { Reached } from '../../searches/reached.ts';
 import { missesMoments } from '../outcome-entries.ts';
 import { isWhole, ofKind, resultsFrom, wrongProofsIn } from '../ledger.ts';
-import { PolicyTable } from './policy-table.ts';
-import type { SchedulerSettings } from './schedule.ts';
-import { entriesOfSearches, shares, type ScheduledSearch } from './search-policy.ts';
+import type { SchedulerSettings } from './scheduler-settings.ts';
+import {
+  entriesOfSearches,
+  shares,
+  type ScheduledSearch,
+  type SearchPolicy,
+} from './search-policy.ts';
 import type { GridDirection, Timing, Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
@@ -21,12 +25,13 @@ export class CheckLedger {
   readonly model: Model;
   readonly options: AsyncCheckOptions;
   readonly settings: SchedulerSettings;
-  readonly table: PolicyTable;
   readonly variants: Variant[] = [];
   /** Every search that has been due, in the order in which they became due. */
   readonly searches: ScheduledSearch[] = [];
   /** The transitions and the longest wait that any search has reached. */
   readonly reached: Reached;
+  /** The table of searches, as `settings.policies` gives it. Empty until the check needs more than its first search. */
+  policies: readonly SearchPolicy[] = [];
   /** The local steps that the searches share, so that each is computed once. Undefined while no search needs that. */
   steps: SharedSteps | undefined;
   /** The limit or the interrupt by which the caller has stopped the whole check. */
@@ -43,14 +48,13 @@ export class CheckLedger {
     this.model = model;
     this.options = options;
     this.settings = settings;
-    this.table = new PolicyTable(settings);
     this.reached = new Reached(model);
     this.steps = settings.steps;
   }
 
   /** Whether the table of searches includes zones. The lab's table doesn't, because zones need Node. */
   get hasZones(): boolean {
-    return this.table.rows.some(({ name }) => name === 'zones');
+    return this.policies.some(({ name }) => name === 'zones');
   }
 
   /** The newest variant that has one of these timings. */

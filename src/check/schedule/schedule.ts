@@ -6,7 +6,6 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { SharedSteps } from '../../engine/system/shared-steps.ts';
 import { withBudgets } from '../../engine/system/sources.ts';
-import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { fixHorizon } from '../../engine/system/time/horizon.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
 import { eventsMaxOf } from '../../searches/modes.ts';
@@ -20,6 +19,7 @@ import { CheckLedger } from './check-ledger.ts';
 import { outcomeOf } from './check-outcome.ts';
 import { firstVariant, variantsAfter } from './create-variants.ts';
 import { isSettled } from './giving-up.ts';
+import { PolicyTable } from './policy-table.ts';
 import { bytesOf, ProgressReporter } from './progress-reporter.ts';
 import {
   addOutcome,
@@ -29,6 +29,7 @@ import {
   isLastSourceOfCounts,
   needsCounts,
 } from './record-findings.ts';
+import type { SchedulerSettings } from './scheduler-settings.ts';
 import {
   isBackgroundSampling,
   mayProve,
@@ -38,31 +39,6 @@ import {
 } from './search-policy.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
-
-/** The searches that a caller can run, and the limits that only Faultline itself sets. */
-export interface SchedulerSettings {
-  /** Loads the table of searches. It is called unless the first turn decides the check. */
-  readonly policies: () => readonly SearchPolicy[] | Promise<readonly SearchPolicy[]>;
-  /** The search with which the check begins instead of the plain search, such as the one that `symbolic` asks for. */
-  readonly first?: SearchPolicy | undefined;
-  /** Set if zones have proved a similar model, such as a mutant's original. Zones then start at once, and ignore any bound on runs. */
-  readonly prefersZones?: boolean | undefined;
-  /** Whether an outer check has chosen the budgets of this model. That check looks beyond them, and needs no counts. */
-  readonly hasChosenBudgets?: boolean | undefined;
-  /** The default horizon to begin with, if the model is known to read the clock. */
-  readonly horizon?: number | undefined;
-  /** Ends the check as `statesMax` does, after this much work. A plain search that is wanted and can finish is exempt. */
-  readonly workMax?: number | undefined;
-  /**
-   * Whether a search's tables have grown too large. It is called before each slice, and true ends the search as
-   * `statesMax` does.
-   */
-  readonly isOutgrown?: ((tables: StateSlots) => boolean) | undefined;
-  /** The local steps that the caller shares between several checks. */
-  readonly steps?: SharedSteps | undefined;
-  /** For tests: multiplies every limit on work by this factor, so that small models need several searches, too. */
-  readonly scale?: number | undefined;
-}
 
 /**
  * Lets the searches take turns until the verdicts are final, or until a limit or the caller stops them.
@@ -88,11 +64,13 @@ export class Scheduler {
   readonly #started = new Map<ScheduledSearch, SlicedSearch>();
   /** For each running search, the work that its share has earned minus the work that it has done. */
   readonly #credits = new Map<ScheduledSearch, number>();
+  readonly #table: PolicyTable;
   readonly #reporter: ProgressReporter;
 
   constructor(model: Model, given: AsyncCheckOptions, settings: SchedulerSettings) {
     const eventsMax = eventsMaxOf(model, given);
     const options = eventsMax === undefined ? given : { ...given, eventsMax, agesFirst: true };
+    this.#table = new PolicyTable(settings);
     this.ledger = new CheckLedger(withBudgets(model, options.budgets), options, settings);
     this.ledger.variants.push(firstVariant(this.ledger));
     this.#reporter = new ProgressReporter(this.ledger, this.#started);
@@ -110,7 +88,7 @@ export class Scheduler {
       for (;;) {
         this.#noteInterrupt();
         const hasBegun = ledger.searches.length > 0 || ledger.readsClock;
-        if (hasBegun && !ledger.isFinal) yield* ledger.table.load();
+        if (hasBegun && !ledger.isFinal) yield* this.#table.load(ledger);
         this.#askPolicies();
         if (this.#running.length === 0) break;
         // Searches end one by one, because what one reports at its end may give work to another.
@@ -120,7 +98,7 @@ export class Scheduler {
           if (ending !== undefined) this.#stop(search);
           else if (search.state === 'running') yield* this.#takeTurn(search);
         } catch (error) {
-          yield* ledger.table.load();
+          yield* this.#table.load(ledger);
           this.#fail(search, error);
         }
       }
@@ -135,9 +113,8 @@ export class Scheduler {
 
   /** The running searches, in the order of the table. */
   get #running(): readonly ScheduledSearch[] {
-    const { searches, table } = this.ledger;
-    const running = searches.filter(({ state }) => state === 'running');
-    return table.rows.flatMap((row) => running.filter(({ policy }) => policy === row));
+    const running = this.ledger.searches.filter(({ state }) => state === 'running');
+    return this.#table.rows.flatMap((row) => running.filter(({ policy }) => policy === row));
   }
 
   /** Adds the searches that are due, and updates the share of each running search. */
@@ -146,7 +123,7 @@ export class Scheduler {
     if (!this.#running.some(mayProve)) this.#restartPostponed();
     this.#updateShares();
     const countBefore = ledger.searches.length;
-    for (const policy of ledger.table.rows) {
+    for (const policy of this.#table.rows) {
       const earlier = ledger.searches.filter((search) => search.policy === policy);
       for (const variant of policy.dueOn(ledger, earlier))
         if (earlier.every((search) => search.variant !== variant)) this.#add(policy, variant);

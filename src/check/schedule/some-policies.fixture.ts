@@ -1,6 +1,6 @@
 import { plainPolicy } from './policies/plain.ts';
 import { portablePolicies } from './portable-policies.ts';
-import type { SchedulerSettings } from './schedule.ts';
+import type { SchedulerSettings } from './scheduler-settings.ts';
 import { mayProve, shares, type SearchPolicy } from './search-policy.ts';
 
 /** A plain search that pauses while any other search may prove something. */

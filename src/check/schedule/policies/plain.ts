@@ -85,7 +85,7 @@ export const plainPolicy: SearchPolicy = {
     name === 'plain' ? { outcome: sliced.outcome('bytesMax'), state: 'postponed' } : undefined,
 };
 
-/** Starts the explicit search that the options describe. A machine that throws an error when it starts has no states. */
+/** Starts the plain search that the options describe. A machine that throws an error when it starts has no states. */
 function startExplicit(model: Model, options: AidedOptions): SlicedSearch {
   try {
     return new ExplicitSearch(model, options);
