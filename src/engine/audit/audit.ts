@@ -7,7 +7,7 @@ import type {
   SearchResult,
 } from '../verdict/verdict.ts';
 import { findEqualPartReaders } from './equal-parts.ts';
-import { isChangeForbidden } from './forbidden-values.ts';
+import { areChangesForbidden } from './forbidden-values.ts';
 import { findAbsentReplyFields, type AbsentReplyField } from './reply-fields.ts';
 import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
 import { withVacuity } from './vacuity.ts';
@@ -73,8 +73,7 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
     missing.map((absent): AuditDoubt => ({ kind: 'absent name', property, absent, extent })),
   );
   const constant = properties.flatMap(({ name: property, constants }): AuditDoubt[] =>
-    constants === undefined ||
-    constants.every((one) => isChangeForbidden(stateSlots, property, one))
+    constants === undefined || areChangesForbidden(stateSlots, property, constants)
       ? []
       : [{ kind: 'constant data', property, constants }],
   );

@@ -3,47 +3,47 @@ import type { Query, StateSlots } from '../system/state-slots.ts';
 import type { ConstantValue } from '../verdict/verdict.ts';
 import { isObject } from '../../protocol/records.ts';
 import type { View } from '../../protocol/view.ts';
-import { mayAssign } from './spelling.ts';
+import { mayChange } from './spelling.ts';
 
 /**
  * Whether data is constant because an invariant demands it, as with `!context.revoked`. Such an invariant isn't vacuous:
- * a chart has code that changes the value, and that change alone would violate the invariant.
+ * each value is a flag or a counter at 0, a chart has code that changes it, and a change would violate the invariant.
  *
- * Cost: two calls of the invariant, and one look at the chart's code.
+ * Cost: two calls of the invariant and one look at a chart's code, for each value.
  */
-export function isChangeForbidden(
+export function areChangesForbidden(
   stateSlots: StateSlots,
   property: string,
-  { of, key, value }: ConstantValue,
+  constants: readonly ConstantValue[],
 ): boolean {
-  const other = raisedValue(value);
-  if (key === null || other === undefined) return false;
+  if (!constants.every((one) => isChangeable(stateSlots, one))) return false;
+  const raised = constants.map((one) => ({ ...one, value: one.value === 0 ? 1 : !one.value }));
+  // `sent === received` rejects each change alone, but allows both together.
+  const trials = [...raised.map((one) => [one]), raised];
+  const queries = stateSlots.queries.filter(({ name }) => name === property);
+  return queries.every((query) => trials.every((changes) => changesAnswer(query, changes)));
+}
+
+/** Whether a value is a flag or a counter at 0, and its chart has code that changes it. For other values, no change can be guessed. */
+function isChangeable(stateSlots: StateSlots, { of, key, value }: ConstantValue): boolean {
+  if (key === null || (typeof value !== 'boolean' && value !== 0)) return false;
   const owner = [...stateSlots.processes, ...stateSlots.monitors].find(
     ({ declaration }) => declaration.id === of,
   );
-  if (owner === undefined || !mayAssign(owner.declaration.chart, key)) return false;
-  const queries = stateSlots.queries.filter(({ name }) => name === property);
-  return queries.every((query) => decidesAlone(query, { of, key, value: other }));
+  return owner !== undefined && mayChange(owner.declaration.chart, key, value);
 }
 
-/** The value of a flag, a counter, an error or a list after a bad event. Undefined if the value is none of these. */
-function raisedValue(value: unknown): unknown {
-  if (typeof value === 'boolean') return !value;
-  if (value === 0) return 1;
-  if (value === null || value === undefined || value === '') return 'something';
-  return Array.isArray(value) && value.length === 0 ? ['something'] : undefined;
-}
-
-/** Whether the changed value changes the answer, and the property reads nothing new, as `!committed || voted` would. */
-function decidesAlone(query: Query, { of, key, value }: ConstantValue): boolean {
+/** Whether a property answers otherwise for the changed values, and reads nothing new, as `!committed || voted` would. */
+function changesAnswer(query: Query, changes: readonly ConstantValue[]): boolean {
   const changed = <Chart extends { readonly id: string; readonly context: unknown }>(
     chart: Chart,
   ) => {
     const actual = chart.context;
-    if (chart.id !== of || !isObject(actual)) return chart;
+    const own = changes.filter(({ of }) => of === chart.id);
+    if (own.length === 0 || !isObject(actual)) return chart;
     // A proxy inspects its target after each read. For the actual context, that would count as a read of all its keys.
     const get = (_: object, name: string): unknown =>
-      name === key ? value : Reflect.get(actual, name);
+      own.find(({ key }) => key === name)?.value ?? Reflect.get(actual, name);
     const context = new Proxy({}, { get });
     return Object.create(chart, { context: { value: context } }) as Chart;
   };

@@ -116,19 +116,28 @@ export function spellsOut(declarations: unknown, key: string): boolean {
   return wordsOf(key).every((word) => words.has(word));
 }
 
-/** Whether a chart has the key in an object outside its initial context, as in `assign({ revoked: true })`. */
-export function mayAssign({ config, implementations }: AnyStateMachine, key: string): boolean {
-  const code = [Object.values({ ...config, context: null, types: null }), implementations.actions];
-  const assignsIn = (data: unknown, seen: Set<unknown>): boolean => {
+/** Whether a chart has an `assign` that may give a key another value than `value`, as `assign({ revoked: true })` does. */
+export function mayChange(chart: AnyStateMachine, key: string, value: unknown): boolean {
+  const changesIn = (code: string) =>
+    [...code.matchAll(/[{,]\s*([\w$]+)\s*:\s*([^,}]*)/g)].some(
+      ([, name, assigned]) => name === key && assigned!.trim() !== String(value),
+    );
+  const isChanging = ({ assignment, collect }: { assignment?: unknown; collect?: unknown }) => {
+    if (typeof assignment === 'function') return changesIn(sourceText(assignment));
+    if (isObject(assignment))
+      return Object.hasOwn(assignment, key) && Reflect.get(assignment, key) !== value;
+    // In `enqueueActions`, only the object after each `assign(` counts, and not the payload of a message.
+    const calls = typeof collect === 'function' ? sourceText(collect) : '';
+    return (calls.match(/\bassign\([^}]*/g) ?? []).some(changesIn);
+  };
+  const seen = new Set<unknown>();
+  const containsChange = (data: unknown): boolean => {
     if (seen.has(data)) return false;
     seen.add(data);
-    if (typeof data === 'function') {
-      const keys = sourceText(data).match(/(?<=[{,]\s*)[\w$]+(?=\s*:)/g);
-      if (keys?.includes(key) === true) return true;
-    } else if (isObject(data) && Object.hasOwn(data, key)) return true;
-    return [...partsOf(data)].some((part) => assignsIn(part, seen));
+    if (typeof data === 'function' && isChanging(data as object)) return true;
+    return [...partsOf(data)].some(containsChange);
   };
-  return assignsIn(code, new Set());
+  return containsChange([chart.config, chart.implementations.actions]);
 }
 
 /** Runs of three or more letters. Numbers and single letters only count things: `seat:2`, `itemB`. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, emit } from 'xstate';
+import { assign, createMachine, emit, enqueueActions } from 'xstate';
 import { checkSync } from '../../check/check.ts';
 import { propertiesFor, type Property } from '../../protocol/property.ts';
 import { defineProtocol, monitor } from '../../protocol/protocol.ts';
@@ -104,7 +104,7 @@ describe('A property that asks for what never occurs', () => {
 });
 
 describe('An invariant that forbids every change of its data', () => {
-  const context = { revoked: false, isValid: true, errors: 0, error: null, late: [], unset: false };
+  const context = { revoked: false, isValid: true, errors: 0, error: null, sent: 0, unset: false };
   const token = createMachine({
     context: { ...context, done: false, signed: false },
     on: {
@@ -113,7 +113,12 @@ describe('An invariant that forbids every change of its data', () => {
           guard: ({ context }) => context.unset,
           actions: [
             assign({ revoked: true, isValid: false, done: true, signed: true }),
-            assign(() => ({ errors: 1, error: null, late: [] })),
+            assign(() => ({ errors: 1, unset: false })),
+            assign({ error: ({ context }) => context.error }),
+            enqueueActions(({ enqueue }) => {
+              enqueue.assign({ sent: 1 });
+              enqueue.emit({ type: 'used', unset: true } as { type: 'used' });
+            }),
           ],
         },
         { actions: emit({ type: 'used' }) },
@@ -124,7 +129,7 @@ describe('An invariant that forbids every change of its data', () => {
     context: { isBad: false },
     initial: 'fine',
     states: { fine: {}, bad: { tags: ['violation'] } },
-    on: { used: { actions: assign({ isBad: ({ context }) => context.isBad }) } },
+    on: { used: { actions: assign({ isBad: ({ event }) => event.unset === true }) } },
   });
   const doubtsOf = (holds: (data: Record<string, unknown>, view: View) => boolean) => {
     const protocol = defineProtocol({
@@ -141,14 +146,19 @@ describe('An invariant that forbids every change of its data', () => {
     ['a flag that must stay false', ({ revoked }) => !revoked],
     ['a flag that must stay true', ({ isValid }) => isValid === true],
     ['a counter', ({ errors }) => errors === 0],
-    ['an error', ({ error }) => error === null],
-    ['a list', ({ late }) => (late as unknown[]).length === 0],
+    ['a counter that `enqueueActions` raises', ({ sent }) => sent === 0],
     ['two values', (data) => !data.revoked && data.errors === 0],
     ['a flag of a monitor', (_, view) => !view.monitor('watcher').context.isBad],
   ])('gets no doubt: %s', (_, holds) => expect(doubtsOf(holds)).toEqual([]));
 
+  it('keeps the doubt if the values may change together', () => {
+    expect(doubtsOf(({ sent, errors }) => sent === errors)).toHaveLength(1);
+    expect(doubtsOf(({ done, signed }) => done === signed)).toHaveLength(1);
+  });
+
   it.each<[string, Parameters<typeof doubtsOf>[0], string]>([
-    ['no chart assigns the key', ({ unset }) => !unset, 'unset is false'],
+    ['the charts only reset the key, or send it', ({ unset }) => !unset, 'unset is false'],
+    ['the value is no flag', ({ error }) => error === null || error === 1, 'error is null'],
     ['the value may change', ({ errors }) => (errors as number) <= 1, 'errors is 0'],
     ['the flag is a premise', (data) => !data.done || data.signed === true, 'done is false'],
   ])('keeps the doubt if %s', (_, holds, data) => {
