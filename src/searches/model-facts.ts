@@ -96,8 +96,8 @@ type ZoneFact =
   | Comparisons
   /** Zones can't prove anything in this model. `isBoundTheCause` is true if only a user's bound prevents a proof. */
   | { readonly kind: 'no proof by zones'; readonly isBoundTheCause: boolean }
-  /** The model has thousands of zones. In ticks, it then has millions of states. */
-  | { readonly kind: 'many zones' }
+  /** `isHigh` is true if the model has thousands of zones. In ticks, it then has millions of states. */
+  | { readonly kind: 'zone count'; readonly isHigh: boolean }
   /** The zones of the model exceed one of the caller's limits. */
   | { readonly kind: 'too many zones'; readonly limit: EarlyEnding };
 

@@ -16,7 +16,7 @@ const plainStatesMax = 50_000_000;
 const symbolicLeadFactor = 8;
 /** If the symbolic search leads by this factor, its trial is extended. */
 const symbolicTrialFactor = 2;
-/** In a finite model, covering stays ahead only while it has had less than this fraction of its variant's work. */
+/** In a finite model, a long covering search stays ahead only while it has had less than this fraction of its variant's work. */
 const coveringFraction = 0.25;
 /** Two searches count as equally large if one has this fraction of the other's states up to the same depth. */
 const sameSizeFraction = 0.9;

@@ -6,7 +6,7 @@ import type { CheckLedger } from './check-ledger.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
-/** Whether a variant is settled or gives up, so that no helper starts or goes on there. */
+/** Whether a variant is settled or gives up, so that its verdicts get no more work. */
 export function isClosed(variant: Variant): boolean {
   return isSettled(variant) || givesUp(variant);
 }
@@ -61,7 +61,7 @@ function isWaitTooLong(variant: Variant, workMax: number): boolean {
   if (workMax < Infinity) return running.length === 1 && factor * plain.work > 2 * workMax;
   const fits = factor * plain.progress.bytes < bytesMaxOf(variant);
   const hasRival = !isAhead(plain) && isEndInSight(variant);
-  return ledger.knows('many zones') && !fits && !hasRival;
+  return ledger.fact('zone count')?.isHigh === true && !fits && !hasRival;
 }
 
 /**
@@ -76,5 +76,5 @@ export function mayGiveUpEarly(variant: Variant): boolean {
 
 /** Whether a search in ticks would have millions of states, because the model has many zones and a long wait. */
 export function hasTooManyTicks(ledger: CheckLedger): boolean {
-  return ledger.knows('many zones') && ledger.reached.hasLongWait;
+  return ledger.fact('zone count')?.isHigh === true && ledger.reached.hasLongWait;
 }

@@ -27,12 +27,13 @@ export class ProgressReporter {
   /** Reports the slice that a search has just done. */
   report(search: ScheduledSearch, sliced: SlicedSearch): void {
     const { options, primary } = this.#ledger;
+    const { onProgress } = options;
     const isSkipped = options.reportsWholeSlices === true && sliced.isInSlice === true;
-    if (options.onProgress !== undefined && !isSkipped) {
+    if (onProgress !== undefined && !isSkipped) {
       // Random runs in the background repeat the last progress, so that the display doesn't jump between searches.
       if (this.#shown === undefined || !isBackgroundSampling(search))
         this.#shown = this.#progressOf(search, sliced);
-      options.onProgress(this.#shown);
+      onProgress(this.#shown);
     }
     if (search.variant === primary) this.#offerHints();
   }

@@ -23,6 +23,6 @@ export interface SchedulerSettings {
   readonly isOutgrown?: ((tables: StateSlots) => boolean) | undefined;
   /** The local steps that the caller shares between several checks. */
   readonly steps?: SharedSteps | undefined;
-  /** For tests: multiplies every limit on work by this factor, so that small models need several searches, too. */
+  /** For tests: shortens the turns, and most limits on work, by this factor, so that small models need several searches, too. */
   readonly scale?: number | undefined;
 }

@@ -54,7 +54,7 @@ export interface SearchPolicy {
   /** Whether the search should hand back its turn after this slice, although the turn has work left. */
   readonly endsTurn?: (search: ScheduledSearch, sliced: SlicedSearch) => boolean;
 
-  /** Whether the search keeps its memory even if another search, which has found all its states, needs more. */
+  /** Whether the search, if it has the highest share, keeps its memory even if another search, which has found all its states, needs more. */
   readonly keepsMemory?: (search: ScheduledSearch) => boolean;
   /** Stops the search because others need its memory. By default, the search reports nothing and is postponed. */
   readonly evict?: (search: ScheduledSearch, sliced: SlicedSearch) => Eviction | undefined;
@@ -76,7 +76,7 @@ export interface Share {
 
 /** The usual shares. */
 export const shares = {
-  /** Nearly all the work. While one search has this share, no further prover starts. */
+  /** Nearly all the work. While one search has this share, no helper and no check with budgets starts. */
   lead: { weight: 40, isAwaited: true },
   /** For the search that will most likely give the result. */
   full: { weight: 1, isAwaited: true },

@@ -51,7 +51,7 @@ export const workLimits = {
     horizonBeforeGrowth: 1_500_000,
     /** A variant that has little hope of a result gives up after this work. */
     unlikely: 3_000_000,
-    /** Any other variant gives up after this work, unless it is half done. */
+    /** A variant that may well come to a result gives up after this work, unless it is half done. */
     likely: 30_000_000,
   },
 

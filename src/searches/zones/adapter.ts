@@ -70,7 +70,7 @@ interface ZoneSearchOptions {
   readonly resultsFrom: (ledger: Ledger) => readonly PropertyResult[];
 }
 
-/** From this number of zones on, the search reports the fact `many zones`. */
+/** From this number of zones on, the search reports its count as high, which tells the schedule that ticks have little hope. */
 const manyZones = 10_000;
 /** The limit on the memory of zones. They are objects, and Node's heap is smaller than the computer's memory. */
 const heapBytesMax = 2 ** 29;
@@ -163,7 +163,7 @@ export class ZoneSearch implements SlicedSearch {
     if (growth !== undefined) facts.push({ kind: 'growing list', growth });
     if ((this.#unsuited ?? obstacle) !== undefined)
       facts.push({ kind: 'no proof by zones', isBoundTheCause: this.#unsuited === hasBound });
-    if (store.count >= manyZones && obstacle === undefined) facts.push({ kind: 'many zones' });
+    facts.push({ kind: 'zone count', isHigh: store.count >= manyZones && obstacle === undefined });
     if (this.#limit !== undefined) facts.push({ kind: 'too many zones', limit: this.#limit });
     return facts;
   }

@@ -73,7 +73,8 @@ function isDue(ledger: CheckLedger): boolean {
   const { start, urgentStart } = workLimits.climb;
   const isProving = searches.some(mayProve);
   const mayRunBeside = readsClock ? options.eventsMax === undefined : primary.allowsHelpers;
-  // After a search within the user's bound, the climb follows the waits that this bound has cut off.
+  // The user's bound may have cut off runs that were still waiting for a liveness goal. Once no prover is left, the
+  // climb continues those runs to look for a livelock.
   if (!mayRunBeside) return !isProving && searches.some(({ outcome }) => outcome?.bound);
   // The result can't pass without the climb.
   if (hasChosenLimit(ledger)) return true;
@@ -82,7 +83,7 @@ function isDue(ledger: CheckLedger): boolean {
   return isProving && mayBeInfinite && ledger.work() >= startWork;
 }
 
-/** The climb for a variant. Undefined if the user has set a bound, and that bound has cut off no wait for a goal. */
+/** The climb for a variant. Undefined if the user has set a bound, and that bound has cut off no run that waits for a liveness goal. */
 function climbOf({ model, options, ledger }: Variant): Climb | undefined {
   const { eventsMax, mutant, depthMax } = options;
   if (eventsMax !== undefined) return climbForWaits(model, eventsMax, cutOffWaitsIn(ledger));
@@ -94,7 +95,7 @@ function climbOf({ model, options, ledger }: Variant): Climb | undefined {
   });
 }
 
-/** Whether the climb has yet to finish its random runs, or to follow a wait that a bound has cut off. */
+/** Whether the climb has yet to finish its random runs, or to continue a run that a bound has cut off before its liveness goal. */
 function hasWorkLeft(search: ScheduledSearch): boolean {
   const { ledger } = search.variant;
   const trend = search.fact('trend');

@@ -14,8 +14,8 @@ import { workLimits } from '../work-limits.ts';
 
 /** The weight of walks while no prover has its end in sight, so that a bug is the only result to hope for. */
 const weightWithoutHope = 0.25;
-/** If limits have ended all provers, walks go on until they have had this fraction of the work. */
-const lastFraction = 0.1;
+/** If limits have ended all provers, walks go on until they have had one in this many parts of the work. */
+const lastResortParts = 10;
 /** A bound counts as low until it is this many times the lowest bound that passes. */
 const lowBoundFactor = 2;
 
@@ -52,7 +52,7 @@ export const walksPolicy: SearchPolicy = {
   ends: ({ variant, status, work }) => {
     if (isClosed(variant)) return true;
     if (status.hasFinding === true || endsAtBound(variant)) return false;
-    return areLastResort(variant) && work >= lastFraction * variant.work;
+    return areLastResort(variant) && work >= variant.work / lastResortParts;
   },
 };
 
