@@ -1,6 +1,7 @@
 /**
- * The plan of every check: audit, search, audit, conclude, explain. The command, `check`, `expectHolds`, the lab and
- * the pages differ only in the limits and the abilities that they pass.
+ * The stages of every check: test the spec for mistakes, search, test what the search has seen for more mistakes,
+ * derive the verdicts, and explain them. The command, `check`, `expectHolds`, the lab and the pages differ only in the
+ * limits and the `Abilities` that they pass.
  */
 import type { VariableAudit, VariableFindings } from '../engine/audit/variable-audit.ts';
 import { savedClocksOf, watchSavedClocks } from '../engine/functions/saved-clock.ts';
@@ -25,12 +26,16 @@ export interface Abilities {
    * progress.
    */
   readonly search: Search;
-  /** Whether other processes take part in the search, so that it can't start again after an error. */
+  /**
+   * Whether the search is spread over a cluster of operating-system processes, so that it can't start again after an
+   * error.
+   */
   readonly isShared?: boolean;
   /** Watches for changes to variables outside the charts during the search. That needs Node. */
   readonly variables?: VariableAudit | undefined;
   /**
-   * Returns another model to check if the result shows that this model lacks something. Undefined if the result stands.
+   * Returns another model to check if the result shows that this model lacks something, such as an example of what an
+   * actor returns. Undefined if the result stands.
    */
   readonly revise?: ((result: CheckResult) => Model | undefined) | undefined;
   /** Called with the result before its traces and coverage are explained, which can take as long as the search. */
@@ -46,8 +51,8 @@ export interface FinishedPlan {
 /**
  * Runs a whole check.
  *
- * @param shown - What the caller will show. The plan explains no more than that.
- * @returns A promise only if an ability or `options.pause` has returned one.
+ * @param shown - What the caller will show. Only that much of the result is explained.
+ * @returns A promise only if a function in `abilities` or `options.pause` has returned one.
  * @throws SpecError for an error in a chart or a property.
  */
 export function runPlan(
@@ -84,8 +89,8 @@ function* decide(
   try {
     searched = yield* watchingVariables(model, abilities, search);
   } catch (error) {
-    // No second search with a checkpoint: a later check that resumes it would trust the hard histories that were
-    // skipped.
+    // If a history is too hard for a `linearizable` monitor, the search is repeated and skips such histories. Not with
+    // a checkpoint, though: a later check that resumes from it would trust the histories that were skipped.
     if (options.checkpoint !== undefined || abilities.isShared === true) throw error;
     return yield* decide(skippingHardHistories(model, error), options, abilities);
   }
@@ -97,7 +102,8 @@ function* decide(
   const result = conclude(kept, auditOutcome(outcome, options, variables), options);
   if (needsRightClock(result) && (variables !== undefined || mayReadClock(outcome))) {
     const again = yield* searchForSavedClock(model, { ...options, isShortOfMemory }, abilities);
-    // The repeated search was interrupted, so the steps that it hasn't reached may still call a saved clock.
+    // The second search, which watches for calls of the real clock, was interrupted. The steps that it hasn't reached
+    // may still make such a call, so the first result can't stand.
     if (again?.ending === 'interrupted')
       return conclude(again, auditOutcome(again, options), options);
   }
@@ -107,8 +113,8 @@ function* decide(
 }
 
 /**
- * Whether a verdict could be wrong because the code reads a clock that stands still. A violated invariant is real
- * anyway.
+ * Whether a verdict could be wrong if the model's code reads the computer's clock, which ignores the model's time. A
+ * violated invariant is real anyway.
  */
 function needsRightClock({ verdict, properties, model }: CheckResult): boolean {
   const isRefuted = properties.some(
@@ -121,8 +127,9 @@ function needsRightClock({ verdict, properties, model }: CheckResult): boolean {
 }
 
 /**
- * Searches again if the code of a model can reach a saved clock, such as `const now = Date.now`, which the model's time
- * doesn't control. A call of that clock then throws. Returns undefined if there is no such clock.
+ * Searches again if the code of a model can reach a reference to the real clock, such as `const now = Date.now`, which
+ * the model's time doesn't control. That search throws if a step or a property calls the reference. Returns undefined
+ * if there is no such reference.
  */
 function* searchForSavedClock(
   model: Model,
@@ -140,12 +147,13 @@ function* searchForSavedClock(
   }
 }
 
-/** The number of local states of each process that are scanned for a real date. */
+/** How many local states of each process are scanned for a timestamp that comes from the computer's clock. */
 const datedLocalsMax = 200;
 
 /**
- * Whether a model is timed, or has stored a real date. Other models skip the look for a saved clock, which takes longer
- * than a small check.
+ * Whether a model is likely to read the computer's clock: it is timed, or a context holds a timestamp from that clock.
+ * For other models, the check may skip scanning the code for references like `const now = Date.now`, because that scan
+ * takes longer than a small check.
  */
 function mayReadClock({ model, knownSteps }: CheckOutcome): boolean {
   const hasRealDate = (table: ProcessTable) =>

@@ -62,7 +62,8 @@ interface Use {
 /**
  * Finds the actors of a machine. One without an id is named after its variable or its state.
  *
- * @returns The actors; the outline with their names; and for each action `spawnChild`, the name of its actor.
+ * @returns The actors; the data for drawing the chart, with the actors' names; and for each action `spawnChild`, the
+ *   name of its actor.
  */
 export function describeActors(
   machine: AnyStateMachine,
@@ -180,7 +181,7 @@ function withoutProvide(expression: SyntaxNode): SyntaxNode {
   return callee?.type === 'MemberExpression' ? withoutProvide(callee.object) : node;
 }
 
-/** Gives the invoked actors of an outline their names, also in the events of their transitions. */
+/** Puts the names of the invoked actors into the data for drawing a chart, also in the events of their transitions. */
 function withActorNames(
   outline: ChartOutline,
   invocations: ReadonlyMap<string, readonly { readonly name: string; readonly before: string }[]>,

@@ -172,7 +172,7 @@ function dataIn({ config }: AnyStateMachine): MachineDescription['data'] {
   };
 }
 
-/** The trigger of a delayed transition whose delay is not known. */
+/** What a machine's page shows as the delay of an `after` transition if the delay is not known. */
 export const unknownDelay = '(not known)';
 
 /**

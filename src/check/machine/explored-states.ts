@@ -20,11 +20,14 @@ export interface Configuration {
   readonly isDone: boolean;
   /** Whether any of the active states has a transition. */
   readonly reacts: boolean;
-  /** The number of the first stored state with this configuration. */
+  /** The number of the first stored state in which this set of the machine's states is active. */
   readonly first: number;
-  /** The event types that the machine has handled in this configuration. */
+  /** The event types that the machine has handled while this set of its states was active. */
   readonly handled: Set<string>;
-  /** The number of the first stored state with this configuration in which nothing can change any more, or -1. */
+  /**
+   * The number of the first stored state in which this set of the machine's states is active and nothing can change any
+   * more, or -1.
+   */
   dead: number;
 }
 
@@ -62,7 +65,7 @@ export interface Moved {
  *
  * @param restore - Whether to find out what each state loses when it is restored.
  *
- * Cost: one expansion of each state, from tables.
+ * Cost: the successors of each state are looked up once, from cached steps.
  */
 export function exploredStates(
   { system, search }: { readonly system: System; readonly search: BreadthFirst },

@@ -80,11 +80,13 @@ export function pathEvent(findingContext: FindingContext, action: Action): PathE
       // A callback actor sends the same events as the application, so their payloads are generated in the same cases.
       const { type = '' } = (action.outcome === 'sends' ? action.value : {}) as { type?: string };
       const { outcome, value } = action;
-      // An answer without a value is generated only if `undefined` is among the examples.
+      // If an actor finishes without a value, that result only counts as generated if `undefined` is among the
+      // generated examples.
       const hasAnswers = Object.values(machine.assumed.actors ?? {}).some(
         (answers) => value !== undefined || answers[outcome]?.some((one) => one === undefined),
       );
-      // An event for a child counts as assumed, because in the application perhaps only the parent sends it.
+      // An event that the check sends to a child machine counts as an assumption, because in the application perhaps
+      // only the parent sends that event.
       const isForChild = action.outcome === 'receives';
       return { text, isAssumed: hasAnswers || isForChild || assumedTypes.has(type) };
     }

@@ -40,9 +40,9 @@ export interface Share {
 export interface MachineQuestion {
   /** The state of the machine. */
   readonly state: string;
-  /** The part of the context. */
+  /** The name of the field of the context. */
   readonly part: string;
-  /** The value that this part of the context has at the start. */
+  /** The value that this field of the context has at the start. */
   readonly value: string | number | boolean | null;
 }
 
@@ -56,7 +56,7 @@ export interface MachineFinding {
    * The state that the finding is about, as the author wrote it: `form.editing`. Null if it is about no single state.
    */
   readonly state: string | null;
-  /** The event types or transitions concerned, the name of an actor, or what grows. */
+  /** The event types or transitions concerned, the name of an actor, or the name of the value that keeps growing. */
   readonly names: readonly string[];
   /** The message of the error, or how large the value became. */
   readonly detail?: string;
@@ -66,7 +66,10 @@ export interface MachineFinding {
   readonly fix?: string;
   /** The JSON that `fix` tells the user to write to an events file. */
   readonly line?: MachineNotes;
-  /** An example of the missing answer of an actor, by the actor's name. A repeated check can assume it. */
+  /**
+   * If the check lacked a result for an actor: an example of that result, by the actor's name. A repeated check can
+   * assume it.
+   */
   readonly answers?: NonNullable<MachineNotes['actors']>;
   /** For a state that was not reached: the nearest transitions toward it, which were never taken. */
   readonly transitions?: readonly string[];
@@ -107,7 +110,7 @@ export type MachineFindingKind =
   | 'neverTaken'
   /** The state is never left, although it isn't final. It still handles events. */
   | 'neverLeft'
-  /** A part of the context was still growing where the check stopped. */
+  /** A field of the context was still growing where the check stopped. */
   | 'grows'
   /** The state has no transition for some events. */
   | 'ignores'

@@ -112,7 +112,7 @@ export function failedStart(model: Model, error: FaultlineError): MachineResult 
 /**
  * Computes the findings about a single machine from its finished search.
  *
- * Cost: one expansion of each state, from tables.
+ * Cost: the successors of each state are looked up once, from cached steps.
  */
 export function machineFindings(
   searched: SearchedMachine,
@@ -188,7 +188,7 @@ function assumptionsText({ machine, system }: SearchedMachine): string | undefin
 }
 
 /**
- * Whether the results may depend on generated answers of actors, or on generated events for child machines. Events
+ * Whether the results may depend on results of actors or events for child machines that the check has made up. Events
  * without a payload don't count if the child can't tell them apart.
  */
 function dependsOnAssumedActors({ chart, assumed }: SingleMachine): boolean {
@@ -307,7 +307,10 @@ function finalStates({ chart }: SingleMachine): readonly string[] {
   return [...enterableStates(chart)].filter(({ type }) => type === 'final').map(stateName);
 }
 
-/** The numbers that kept growing until the search stopped, and the lists that it kept from growing. */
+/**
+ * The findings about the numbers that kept growing until the search stopped, and about the lists whose growth the
+ * search has cut off.
+ */
 function growingParts({ machine, system, growth }: FindingContext): readonly MachineFinding[] {
   const { stateSlots } = system;
   const sizes = new Map(growth.map(({ what, most }) => [what.replace(/ of [^ ]+$/, ''), most]));

@@ -35,8 +35,8 @@ export class FirstValueQuestions {
   }
 
   /**
-   * The most promising suggestion: a state in which a field that starts as null is sometimes set and sometimes still
-   * null. Otherwise, the last one in which a field has changed.
+   * The most promising pair of a state and a field, to suggest as a property: a state in which a field that starts as
+   * null is sometimes set and sometimes still null. Otherwise, the last state in which a field has changed.
    */
   best(): MachineQuestion | undefined {
     const changed = [...this.#seen.values()].filter(({ other }) => other);

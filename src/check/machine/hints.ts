@@ -51,8 +51,8 @@ export function hintsAbout(chart: AnyStateMachine, seen: VisitedMachine): readon
 }
 
 /**
- * With more unused names than this, the hint is left out: they probably belong to a collection that several machines
- * share.
+ * The hint about unused guards and actions is left out if there are more than this many: they probably belong to a
+ * collection that several machines share.
  */
 const unusedMax = 2;
 
@@ -105,7 +105,10 @@ function isEmpty(value: unknown): boolean {
   return Array.isArray(value) ? value.length === 0 : (value ?? '') === '';
 }
 
-/** With more fields of the context that stay empty, the hint is left out: the machine is probably just a sketch. */
+/**
+ * The hint about fields of the context that always stay empty is left out if there are more than this many: the machine
+ * is probably just a sketch.
+ */
 const emptyMax = 2;
 
 /**

@@ -18,7 +18,10 @@ const knownKeys = {
   invoke: 'id input onDone onError onSnapshot src systemId',
 } as const;
 
-/** The keys that belong beside `on` or in an `invoke`, and what they mean there. */
+/**
+ * The keys that are mistakes inside `on`, because they belong beside `on` or in an `invoke`, each with its meaning in
+ * the right place.
+ */
 const misplacedInOn: ReadonlyMap<string, string> = new Map([
   ['onDone', 'the end of an actor or a state'],
   ['onError', 'the failure of an actor'],

@@ -43,7 +43,7 @@ export function machineMadeBy(
   const guesses = [
     ...(notes.madeWith === undefined ? [] : [() => notes.madeWith!]),
     () => fittingArguments(make, names, notes, false),
-    // An empty object may do as well, because all options may have defaults, such as a logger.
+    // Also try an empty object for each argument, because all options may have defaults, such as a default logger.
     () => names.map(() => ({})),
     () => fittingArguments(make, names, notes, true),
   ];

@@ -12,8 +12,9 @@ import { guardResultOf } from './program-answers.ts';
 import { steadyValue } from './steady-data.ts';
 
 /**
- * The policy of a machine that is checked on its own. Such a machine was written for an application and not for a
- * check, so the policy accepts what a role may not do, and records it for the findings.
+ * Says how the engine treats a machine that is checked on its own. Such a machine was written for an application and
+ * not for a check. So it may do things that are errors in a protocol's role, such as changing its context in place, and
+ * this class notes them for the findings.
  */
 export class MachinePolicy implements ProcessPolicy, TrialNotes {
   /**
@@ -30,8 +31,8 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly orderOmitters = new Set<object>();
   readonly madeUpIds = new Set<string>();
   /**
-   * Collects the classes whose instances show no data. Such instances count as equal, so the class is reported like a
-   * source that was held constant.
+   * Collects the classes whose instances have no visible fields. The check can't tell such instances apart, so it
+   * reports the class in the same list as `Date.now()` and the other inputs that it has held constant.
    */
   readonly classes = this.fixedSources;
   readonly guardResult = guardResultOf;
@@ -39,15 +40,24 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly outsideActor = outsideActor;
   readonly emissions = 'dropped';
   /**
-   * Events that a machine sends needn't be followed: its own events can arrive at any moment anyway, and most other
-   * actors are outside the check.
+   * It is no error if a plain action function, which a check never calls, could send events. The machine's own events
+   * can arrive at any moment anyway, and most other actors are outside the check.
    */
   readonly unseenSends = 'assumed';
-  /** Omitted events need no separate list, because the findings already name all generated data. */
+  /**
+   * The report needs no separate list of the events that the check has left out, because the findings already name all
+   * generated data.
+   */
   readonly listsOmittedEvents = false;
-  /** Names need no check: the stimuli come from the chart itself, and keys that XState ignores become findings. */
+  /**
+   * The test for misspelled names is off: the events come from the chart itself, and keys that XState ignores become
+   * findings.
+   */
   readonly checksNames = false;
-  /** Merged states are compared as cheaply as possible, because the author is waiting and one step can be slow. */
+  /**
+   * The engine verifies that local states which it treats as equal behave alike. These settings make that as cheap as
+   * possible, because the author is waiting and one step can be slow.
+   */
   readonly comparison = { extraStepsMax: 0, joinsStimuli: false, usesProof: false };
 
   /** @param trial - What the trial runs that generated the payloads have found out. */
@@ -97,8 +107,8 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
 }
 
 /**
- * The event types that a child handles. Declared events that only a wildcard matches replace the guesses for that
- * wildcard.
+ * The event types that a child machine handles. If the user declares events that only a wildcard matches, they replace
+ * the types that the check would make up for that wildcard.
  */
 function typesForChild(
   machine: AnyStateMachine,

@@ -8,7 +8,8 @@ import {
 
 /**
  * Whether the code of a function shows that its promise can be rejected: outside `try`, it throws, rejects, or waits
- * for a call other than a pause. This only ranks a finding: the missing `onError` is reported either way.
+ * for a call that isn't known to be safe (as `sleep` is). This only ranks a finding: the missing `onError` is reported
+ * either way.
  */
 export function mayReject(parsed: ParsedFunction | undefined): boolean {
   if (parsed === undefined) return false;

@@ -5,9 +5,10 @@ import { missingNames, nodesOf, type MissingName } from '../../engine/statechart
 import { payloadOf } from './payload.ts';
 
 /**
- * Implements the names that a machine leaves to its program, which calls `machine.provide(…)`: actions that do nothing,
- * and actors that can answer at any moment, or only run. The length of a delay makes no difference, because timers can
- * fire in any order. Both results of a guard are explored, except when a timer fires: a check leaves out such steps.
+ * Supplies the implementations that a machine expects from `machine.provide(…)`. A missing action does nothing. A
+ * missing actor can finish or fail at any moment, or just keeps running if no state awaits its end. The length of a
+ * delay makes no difference, because timers can fire in any order. Both results of a guard are explored, except when a
+ * timer fires: a check leaves out such steps.
  *
  * @param parents - The machines that run this one. A machine can run itself.
  * @returns The machine itself if nothing is missing.
@@ -57,7 +58,10 @@ function placeholders({ implementations }: AnyStateMachine): readonly MissingNam
   );
 }
 
-/** Whether a value is no implementation, but an empty object, or the generated argument of a function. */
+/**
+ * Whether a value isn't a real implementation: it is an empty object, or an argument that the check has made up for the
+ * machine's factory.
+ */
 function isPlaceholder(section: MissingName['section'], value: unknown): boolean {
   if (typeof value === 'object' && value !== null && payloadOf(value) !== undefined) return true;
   if (section === 'actors') return !isLogic(value);
@@ -71,13 +75,13 @@ function isLogic(value: unknown): value is AnyActorLogic {
 
 const replacements = {
   actions: () => () => undefined,
-  // A guard without parameters isn't called: the event supplies its result (see `guardResultOf`). A timer's event
-  // can't, so this throws.
+  // This function has no parameters, so normally the event supplies the guard's result and the function isn't called:
+  // see `guardResultOf`. A timer's event can't supply a result, and then this throws.
   guards: (name) => () => {
     throw new Error(`Guard '${name}' is not implemented.`);
   },
   delays: () => 1000,
-  // The code never runs, but it tells `mayReject` that the real promise may fail.
+  // This stub's code never runs. But `mayReject` reads that code, and concludes that the real promise may fail.
   actors: (name, machine) =>
     nodesOf(machine).some((node) => expectsEnd(node, name))
       ? xstate.fromPromise(() => Promise.reject(new Error(`The program provides ${name}.`)))

@@ -76,7 +76,8 @@ export function examplePayloads(
   if (parents.length === 0) calledNames.clear();
   const probed = probe(run, types, notes, parents);
   if (!isRecord(notes.input) || !probed.missesValue) return probed;
-  // What a declared input leaves out may be optional, so it is generated only if the machine fails without it.
+  // A field that the user's `input` leaves out may be optional, so such fields are generated only if the machine fails
+  // without them.
   const madeUp = probe(run, types, { ...notes, input: undefined }, parents).examples.input;
   const input = completed(notes.input, madeUp);
   const whole = probe(run, types, { ...notes, input }, parents);
@@ -238,7 +239,8 @@ function probe(
     missesValue,
   });
   if (payloads.size === 0 && !inputPayload.isUsed) return { examples, ...resultOfRun(explored) };
-  // Run once more with the examples, because a real value can select more data than the unknown payload did.
+  // Run once more with the generated examples. A concrete value, such as an id, can lead the machine to data that the
+  // proxy for the unknown payload didn't.
   const known = {
     events: [...events, ...examples.events],
     actors: { ...examples.actors, ...actors },
@@ -256,7 +258,7 @@ function probe(
   return { examples: { ...examples, input: best }, ...resultOfRun(run(best, known)) };
 }
 
-/** The parts of the context that the code of a machine names, as in `context.limit`. */
+/** The fields of the context that the code of a machine names, as in `context.limit`. */
 function partsRead(chart: AnyStateMachine): readonly string[] {
   return namesInCode(chart, (node, parsed) => {
     if (node.type !== 'MemberExpression' || !refersTo(node.object, 'context')) return undefined;
@@ -312,7 +314,7 @@ function withListedIds(
 }
 
 /**
- * Examples for the machines that a machine invokes or spawns, by name: their events, and the answers of their actors.
+ * Examples for the machines that a machine invokes or spawns, by name: their events, and the results of their actors.
  */
 function actorsOfChildren(
   children: ReadonlyMap<string, unknown>,
@@ -334,7 +336,8 @@ function actorsOfChildren(
       { ...notes, types: undefined },
       parents,
     ).examples;
-    // The chart doesn't name the events for its wildcards, so they are listed even without a payload.
+    // The child's chart doesn't name the events that its wildcard transitions handle, so these events are listed even
+    // if they have no payload.
     const bare = unnamed.filter((type) => events.every((event) => event.type !== type));
     const receives = [...events, ...bare.map((type) => ({ type }))];
     const own = receives.length === 0 ? [] : names.map((name) => ({ [name]: { receives } }));
@@ -345,7 +348,7 @@ function actorsOfChildren(
 
 interface Invocation {
   readonly id: string;
-  /** The name by which the notes declare the actor's answers. */
+  /** The name under which an `--events` file declares the actor's results. */
   readonly key: string;
   /** The `input` of the `invoke`: a value, or a function that computes it. */
   readonly input: unknown;

@@ -5,11 +5,15 @@ import { searchedBy } from './searched-values.ts';
 
 type Kind = 'text' | 'number' | 'list' | 'record' | 'actor' | 'function';
 
-/** Maps each proxy that a payload has handed out back to that payload. */
+/**
+ * In a trial run, a machine gets proxies in place of values that aren't known yet. This maps each proxy to the
+ * `Payload` that tracks how it is used.
+ */
 const payloads = new WeakMap<object, Payload>();
 
 /**
- * The payload behind a proxy from {@link Payload.asValue} or {@link Payload.asEvent}. Undefined for any other value.
+ * The `Payload` that tracks how a proxy from {@link Payload.asValue} or {@link Payload.asEvent} is used. Undefined for
+ * any other value.
  */
 export function payloadOf(value: unknown): Payload | undefined {
   return payloads.get(value as object);
@@ -31,34 +35,40 @@ export function isId(field: string): boolean {
  */
 export const unnamedKey = '0';
 
-/** The payloads that the current step has used as the name of a field. */
+/** The unknown values that the current step has used as a key, such as `event.field` in `form[event.field]`. */
 export const keysRead: Payload[] = [];
 
 /** The payloads whose fields the current step has copied, as in `{ ...form, ...event.changes }`. */
 export const spreadNow: Payload[] = [];
 
 /**
- * The payloads that were first treated as strings and then turned out to be lists. No guard has seen them as lists, so
- * the trial run is repeated.
+ * The unknown values that were first treated as strings and then turned out to be lists. No guard has seen them as
+ * lists, so the trial run is repeated.
  */
 export const lateLists = new Set<Payload>();
 
-/** The names of the fields that the machine has tried to call. Payloads have methods with these names. */
+/**
+ * The names of the fields that the machine has tried to call. From then on, the proxies for unknown values have methods
+ * with these names.
+ */
 export const calledNames = new Set<string>();
 
-/** The payloads called `type` that the current step has read. */
+/** The unknown values that the current step has read from a field called `type`. */
 export const typesRead: Payload[] = [];
 
 /** The payloads that were read since {@link tryValues} began to evaluate a guard. */
 const read = new Set<Payload>();
 
 /**
- * The prototype of the target of a payload's proxy. Unlike a plain object, such a value isn't frozen or copied before
- * the machine uses it.
+ * The prototype for the target of each proxy that stands for an unknown value. It keeps the proxy from counting as a
+ * plain object, which would be frozen or copied before the machine uses it.
  */
 const unknownValue = Object.create(Object.prototype) as object;
 
-/** The most fields that a payload takes over from a record into which it was spread. */
+/**
+ * The most fields that a payload takes over from an object into which it was spread, as in
+ * `{ ...form, ...event.changes }`.
+ */
 const copiedMax = 12;
 
 /** The maximum number of examples of one payload. */
@@ -94,12 +104,15 @@ export class Payload {
   /** The start and the end that the machine expects of the string. After `includes('@')`, the example ends with `@`. */
   readonly #expected = { start: '', end: '' };
 
-  /** The only values worth trying for this payload, such as the keys of a record. Empty if they aren't known. */
+  /**
+   * The only values worth trying for this payload, such as the keys of the object that it indexes. Empty if they aren't
+   * known.
+   */
   #choices: readonly unknown[] = [];
   #chosen = 0;
   /**
-   * Further values for this payload that change what a guard returns. An entry that is itself a payload stands for its
-   * examples.
+   * Further values for this payload that change what a guard returns. An entry may be the proxy for another unknown
+   * payload, and then stands for that payload's examples.
    */
   readonly #compared = new Set<unknown>();
   /** If the value is a list, further lengths that change what a guard returns. */
@@ -109,7 +122,9 @@ export class Payload {
   /** The candidate value that the machine gets in place of the proxy, while {@link tryValues} tries it. */
   #tried: { readonly value: unknown } | undefined;
 
-  /** The payload for the result of calling this value. Undefined unless the machine has called it. */
+  /**
+   * Tracks how the machine uses the result of calling this value. Undefined unless the machine has called the value.
+   */
   #result: Payload | undefined;
   readonly #isCallable: boolean;
 
@@ -156,7 +171,7 @@ export class Payload {
     this.#settled = values[0];
   }
 
-  /** Gives the payload the fields of the record into which the machine has spread it, with values of the same types. */
+  /** Gives the payload the fields of the object into which the machine has spread it, with values of the same types. */
   copyFields(record: object): void {
     if (this.#kind !== 'record' || this.#fields.size > 0) return;
     for (const [name, value] of Object.entries(record).slice(0, copiedMax)) {
@@ -280,7 +295,8 @@ export class Payload {
       case 'text':
         return [this.#isNumeric ? '1' : this.#expected.start + this.#name + this.#expected.end];
       default:
-        // A key of unknown type gets a number, which works both in a string and as an index of a list.
+        // A value that is only used as a key gets the example 0, which works both in a string and as an index of a
+        // list.
         if (this.#isKey) return [0];
         return [this.#compared.has(false) ? true : this.#name];
     }
@@ -332,11 +348,12 @@ export class Payload {
       this.#tried = { value };
       return { value, did: evaluate() };
     });
-    // A value that changes the result says more than one that only makes the guard read something else.
+    // Prefer a value that changes the guard's result to one that only makes the guard read more fields.
     const resultIn = (did: string) => did.split(' ')[0];
     const results = new Set([...known].map(resultIn));
     const changing = found.filter(({ did }) => !results.has(resultIn(did)));
-    // If another payload as the candidate changes the result, the guard compares the two. That is always recorded.
+    // If the guard's result changes when this payload is set to another unknown payload, the guard compares the two.
+    // That is noted even if another candidate is chosen below.
     for (const { value } of changing) if (payloadOf(value) !== undefined) this.#compared.add(value);
     const best = changing[0] ?? found.find(({ did }) => !known.has(did));
     if (best !== undefined) {
@@ -421,8 +438,8 @@ export class Payload {
   }
 
   /**
-   * Reads a field or a method that no built-in type has. The result of a method is stored as a field such as
-   * `accepts ()`.
+   * Reads a field or a method of the unknown value, with a name that no built-in type has. The result of a method
+   * `accepts` is stored as the field `accepts ()`.
    */
   #member(name: string): unknown {
     if (calledNames.has(name)) {
@@ -505,8 +522,8 @@ export class Payload {
 }
 
 /**
- * The suffix of the field that holds the result of a method. Its space tells it from a call such as `isOnline()`, whose
- * result an event supplies.
+ * The suffix of the field that holds the result of a payload's method, as in `accepts ()`. The space distinguishes this
+ * from a field such as `isOnline()`, which says what a call into the application returns.
  */
 const calledSuffix = ' ()';
 
@@ -515,12 +532,17 @@ function memberOf(field: string, example: unknown): object {
   return { [field.slice(0, -calledSuffix.length)]: { [resultKey]: example } };
 }
 
-/** The only key of a record that stands for a function, and holds its result: `{ "accepts": { "()": true } }`. */
+/**
+ * JSON has no functions, so an example has an object with only this key in place of a function. Its value is the
+ * function's result: `{ "accepts": { "()": true } }`.
+ */
 const resultKey = '()';
 
 const functions = new Map<string, () => unknown>();
 
-/** An example from an events file, with functions in place of the records that stand for them. */
+/**
+ * A copy of an example from an `--events` file, with a function in place of each object of the form `{ "()": result }`.
+ */
 export function withFunctions<Value>(example: Value): Value {
   if (!isPlain(example)) return example;
   if (!Object.hasOwn(example, resultKey)) return withParts(example, withFunctions) as Value;
@@ -629,7 +651,7 @@ export function numbered(example: unknown, index: number, depth = 1): unknown {
   );
 }
 
-/** The values and payloads in a context, without the objects that contain them. */
+/** The leaf values in a context, including the proxies for unknown payloads, without the objects that contain them. */
 function valuesIn(value: unknown, depth = 3): readonly unknown[] {
   if (payloadOf(value) !== undefined || !isPlain(value)) return (value ?? '') === '' ? [] : [value];
   return depth === 0 ? [] : Object.values(value).flatMap((part) => valuesIn(part, depth - 1));

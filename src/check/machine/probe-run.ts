@@ -9,7 +9,7 @@ import { selfOf } from '../../engine/statechart/sandbox.ts';
 import { actionTypes, errorTexts, placesIn, startType } from '../../engine/xstate.ts';
 import { type TrialGuards, shapeOf, type ProbedContext } from './trial-guards.ts';
 
-/** A trial run continues from a configuration of states this many times, even if the context has nothing new. */
+/** A trial run continues from the same set of active states this many times, even if the context has nothing new. */
 const visitsMax = 4;
 
 /** The events with which a machine is run, and for how long. */
@@ -32,18 +32,18 @@ export interface ProbeResult {
    * The number of items at which a field of the context stops growing. Undefined if it keeps growing, or never grows.
    */
   readonly boundOf: (part: string) => number | undefined;
-  /** The events whose payloads the machine adds to a list. */
+  /** The types of the events whose payloads the machine adds to a list in its context. */
   readonly listed: ReadonlySet<string>;
-  /** How many different configurations of states the run has reached. */
+  /** How many different sets of active states the run has reached. */
   readonly reached: number;
   /** Whether the first context has copied all fields of the input, as in `{ ...input }`. */
   readonly copiesInput: boolean;
 }
 
 /**
- * Makes a trial run: sends all events in each configuration of states that the machine reaches. It does so again
- * whenever a field of the context has a new shape there, because a guard may wait for the third attempt, or for an
- * address.
+ * Makes a trial run, to find out what payloads a machine expects: sends all events in each set of active states that
+ * the machine reaches. It does so again whenever a field of the context looks new there (see `shapeOf`), because a
+ * guard may wait for the third attempt, or for an address.
  */
 export function runProbe(
   { chart: machine, policy }: ChartRun,
@@ -53,7 +53,10 @@ export function runProbe(
 ): ProbeResult {
   const self = selfOf(machine, machine.id, { policy, parent: outsideActor('parent') });
   const visits = new Map<string, number>();
-  /** The combinations of a configuration, a field of the context and its shape that the run has seen. */
+  /**
+   * What the trial run has seen: each key combines the active states, a field of the context, and a rough summary of
+   * that field's value.
+   */
   const known = new Set<string>();
   const open: AnyMachineSnapshot[] = [];
   const later: AnyMachineSnapshot[] = [];
@@ -61,7 +64,7 @@ export function runProbe(
   let steps = 0;
   const listed = new Set<string>();
   const errors = { hasLearned: false, missesValue: false };
-  /** For each part of the context, the last snapshot in which it has grown. */
+  /** For each field of the context, the last snapshot in which it has grown. */
   const grown = new Map<string, AnyMachineSnapshot>();
   const noteError = (error: unknown): void => {
     if (!(error instanceof Error)) return;
@@ -110,14 +113,15 @@ export function runProbe(
     const isNovel = novel.some((one) => !known.has(one));
     novel.forEach((one) => known.add(one));
     if (isNovel || visited < visitsMax) open.push(snapshot);
-    // A guard may compare two fields, so new combinations of shapes are explored, too. There can be many, so they come
-    // last.
+    // A guard may compare two fields, so a context is also explored if only the combination of its values is new. There
+    // can be many such contexts, so they come last.
     const combined = `${text} ${parts.map(([, value]) => shapeOf(value)).join()}`;
     if (!known.has(combined) && !isNovel && visited >= visitsMax) later.push(snapshot);
     known.add(combined);
   };
   const noteEffect = ({ type, params }: Executable): void => {
-    // If the parameter itself is a payload, the action is `stopChild`, and the payload is taken to be an actor's id.
+    // If the action's parameter is itself an unknown payload, the action is `stopChild`, so the payload is taken to be
+    // an actor's id.
     const stopped = payloadOf(params);
     if (stopped !== undefined) return stopped.useAs('text');
     const { to, delay } = (params ?? {}) as Readonly<Record<'to' | 'delay', unknown>>;
@@ -163,8 +167,8 @@ export function runProbe(
 }
 
 /**
- * Learns from the error of a step: payloads get the method that was missing, or the type that `assertEvent` expected.
- * Returns whether the run should be repeated.
+ * Learns from the error of a step. After "x is not a function", unknown payloads get the method `x`. After a failed
+ * `assertEvent`, the payload gets the expected type. Returns whether the trial run should be repeated.
  */
 function learnFrom({ message }: Error): boolean {
   const method = /([\w$]+) is not a function/.exec(message)?.[1];
@@ -181,9 +185,9 @@ function learnFrom({ message }: Error): boolean {
 const growthMax = { items: 400, steps: 3000 };
 
 /**
- * Lets a part of the context grow for as long as some path of events makes it larger.
+ * Lets a field of the context grow for as long as some path of events makes it larger.
  *
- * @returns Its number of items then. Undefined if it is still growing at the limit.
+ * @returns The field's final number of items. Undefined if it is still growing at the limit.
  */
 function boundOf(
   part: string,
@@ -195,8 +199,8 @@ function boundOf(
   const first = sizeIn(start);
   let size = first;
   let steps = 0;
-  // Holds one snapshot for each configuration, all with the largest size so far. The loop refills it whenever the size
-  // grows.
+  // Holds one snapshot for each set of active states, all with the largest size of the field so far. The loop refills
+  // the map whenever that size grows.
   const open = new Map([[stateText(start.value), start]]);
   for (const snapshot of open.values()) {
     for (const next of successorsOf(snapshot)) {
@@ -215,8 +219,8 @@ function boundOf(
 }
 
 /**
- * Finds the record of the context into which the last step has spread a payload, and gives the payload that record's
- * fields.
+ * Finds the object in the context into which the last step has spread a payload, as in `{ ...form, ...event.changes }`,
+ * and gives the payload that object's fields.
  */
 function noteCopies(context: ProbedContext, before: ProbedContext | undefined): void {
   const [copied] = spreadNow;
@@ -225,8 +229,8 @@ function noteCopies(context: ProbedContext, before: ProbedContext | undefined): 
     .filter((part) => context[part] !== before[part])
     .map((part) => before[part])
     .find((value) => typeof value === 'object' && value !== null && !Array.isArray(value));
-  // Without such a record, the payload may have been spread into the context itself: `assign(({ event: { type,
-  // ...changes } }) => changes)`.
+  // If no object in the context has changed, the payload may have been spread into the context itself: `assign(({
+  // event: { type, ...changes } }) => changes)`.
   if (context !== before) copied.copyFields(record ?? before);
 }
 
@@ -236,7 +240,7 @@ function noteCopies(context: ProbedContext, before: ProbedContext | undefined): 
  */
 const positionsMax = 5;
 
-/** Whether a list has gained an item with a payload. */
+/** Whether a list has gained an item that is or contains the proxy for an unknown payload. */
 function isLonger(value: unknown, before: unknown): boolean {
   const itemsOf = (list: unknown): readonly unknown[] | undefined =>
     Array.isArray(list) || list instanceof Map
@@ -250,8 +254,8 @@ function isLonger(value: unknown, before: unknown): boolean {
 }
 
 /**
- * The number of items in a part of a context, apart from payloads and actors. An object that contains itself is refused
- * later.
+ * The number of nested items in a field of a context. The contents of actors and of unknown payloads don't count. A
+ * cycle is only cut off here, and reported as an error later.
  */
 function sizeOf(value: unknown, around: readonly unknown[] = []): number {
   const isData = typeof value === 'object' && value !== null && payloadOf(value) === undefined;
@@ -261,8 +265,8 @@ function sizeOf(value: unknown, around: readonly unknown[] = []): number {
 }
 
 /**
- * Finds the record in which a payload was used as a key, as in `{ ...form, [event.field]: event.value }`. The record's
- * keys become the payload's possible values.
+ * Finds the object in the context in which a payload was used as a key, as in
+ * `{ ...form, [event.field]: event.value }`. That object's keys become the payload's possible values.
  */
 function noteSelection(value: unknown, depth: number): void {
   const key = keysRead.at(-1);

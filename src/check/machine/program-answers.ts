@@ -23,8 +23,8 @@ export function isAnswer(field: string): boolean {
 }
 
 /**
- * Reads the result of a call such as `isOnline()` from the field of an event with that name, with or without the
- * parentheses.
+ * Reads what a call such as `isOnline()` returns during a step from the event: from its field `isOnline()` or
+ * `isOnline`.
  */
 export const answerIn: Ask = (event, name) => {
   // The events of actors can't have extra fields, so the result may be in their output, error or input.
@@ -38,9 +38,9 @@ export const answerIn: Ask = (event, name) => {
 };
 
 /**
- * Evaluates a guard. In a machine that is checked alone, a guard without parameters depends on the application, so it
- * may be true or false. And a guard that reads the clock may run at any time. The event supplies that result or that
- * time.
+ * Evaluates a guard. In a machine that is checked alone, a guard without parameters, such as `() => isOnline()`,
+ * depends on the application, so it may be true or false. And a guard that reads the clock may run at any time. An
+ * extra field of the event supplies that result or that time.
  */
 export function guardResultOf({ guard, name, given }: GuardCall, ask = answerIn): unknown {
   if (!clocksStandStill()) return guard(...given);

@@ -24,23 +24,18 @@ import { nodesOf } from '../../engine/statechart/chart.ts';
 import { stepperOf } from '../../engine/statechart/chart-stepper.ts';
 
 /**
- * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine as it is.
- * One process runs it and receives each of its own event types at any moment.
+ * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine as it is. One
+ * process runs it and receives each of its own event types at any moment.
  *
- * If the machine reads payloads that the notes don't declare, examples are generated. `protocol.machine.assumed`
- * lists them. `Date.now()` and `Math.random()` return constants. Actions, delays and actors that the machine names but
+ * If the machine reads payloads that `notes` doesn't declare, examples are generated. `protocol.machine.assumed` lists
+ * them. `Date.now()` and `Math.random()` return constants. Actions, delays and actors that the machine names but
  * doesn't implement are replaced: see `implementMissing`.
  *
  * @param chart - A machine made by XState's `createMachine`.
  * @throws FaultlineError `FL106` for an event that the machine handles in none of its states.
  *
- * @example
- * const toggle = createMachine({
- *   initial: 'off',
- *   states: { off: { on: { flip: 'on' } }, on: { on: { flip: 'off' } } },
- * });
- * const { verdict } = checkSync(protocolOfMachine(toggle));
- * console.log(verdict); // holds
+ * @example const toggle = createMachine({ initial: 'off', states: { off: { on: { flip: 'on' } }, on: { on: { flip:
+ *   'off' } } }, }); const { verdict } = checkSync(protocolOfMachine(toggle)); console.log(verdict); // holds
  */
 export function protocolOfMachine(
   chart: AnyStateMachine,
@@ -83,10 +78,10 @@ function probeMachine(
 }
 
 /**
- * Declares the machine of a protocol again, with more answers of actors. Its payloads aren't generated a second time,
- * which can take seconds.
+ * Declares the machine of a protocol again, with more possible results of its actors. Its payloads aren't generated a
+ * second time, which can take seconds.
  *
- * @param answers - The further answers, in records by the name of the actor.
+ * @param answers - The further results, in objects whose keys are the names of the actors.
  */
 export function protocolAssuming(
   { chart, assumed, ...probed }: SingleMachine,
@@ -101,7 +96,7 @@ export function protocolAssuming(
   return declareMachine(chart, withRoutes(chart, notes), { ...assumed, actors }, probed);
 }
 
-/** Declares the machine of a protocol again, with generated values that fit the types in the notes. */
+/** Declares the machine of a protocol again, with generated payloads that fit the machine's TypeScript types. */
 export function protocolWithTypes(
   { chart, assumed, ...probed }: SingleMachine,
   notes: MachineNotes,
@@ -117,7 +112,10 @@ function declaredEventTypes({ types }: MachineNotes): readonly string[] {
   return Object.keys(types?.events ?? {});
 }
 
-/** Adds the event for each state that has a `route`. */
+/**
+ * For each state that has a `route`, adds the event that navigates to that state to the events that the machine
+ * receives.
+ */
 function withRoutes(chart: AnyStateMachine, notes: MachineNotes): MachineNotes {
   const routes = nodesOf(chart).flatMap(({ config }) => {
     const { route, id } = config as { readonly route?: unknown; readonly id?: string };
@@ -126,16 +124,18 @@ function withRoutes(chart: AnyStateMachine, notes: MachineNotes): MachineNotes {
   return { ...notes, events: [...routes, ...(notes.events ?? [])] };
 }
 
-/** How many items a field of the context may gain before the check stops following it. Nested items count, too. */
+/**
+ * How many items a field of the context may gain before the check stops exploring its further growth. Nested items
+ * count, too.
+ */
 const itemsToGrow = 16;
 
 type Context = Readonly<Record<string, unknown>>;
 
 /**
- * Declares a protocol with one process, which runs a machine and receives each of its own event types at any
- * moment.
+ * Declares a protocol with one process, which runs a machine and receives each of its own event types at any moment.
  *
- * @param assumed - What to add to the notes because the machine reads it.
+ * @param assumed - The generated examples of data that the machine reads, and that the user hasn't declared.
  * @throws FaultlineError `FL106` for an event that the machine handles in none of its states.
  */
 function declareMachine(
@@ -155,7 +155,8 @@ function declareMachine(
   const actors = Object.fromEntries(
     Object.entries({ ...assumed.actors, ...notes.actors }).map(([key, declared]) => {
       const answers = { ...assumed.actors?.[key], ...declared };
-      // Declaring one event of a child must not remove the other events for its wildcards.
+      // If the user declares one event for a child machine, the events that were generated for the child's wildcard
+      // transitions must still be sent.
       const { receives = [] } = answers;
       const missing = new Set(assumed.actors?.[key]?.receives?.map(({ type }) => type));
       for (const { type } of receives) missing.delete(type);

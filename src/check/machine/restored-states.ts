@@ -1,7 +1,10 @@
 import type { LocalState } from '../../engine/statechart/local-state.ts';
 import { lostByRestoring, restartedActors, type RestoreLoss } from './restore.ts';
 
-/** Collects what a machine loses if it is restored, once for each timer, history, part of the context and actor. */
+/**
+ * Collects what a machine loses if it is persisted and restored. Each timer, history state, field of the context and
+ * actor is listed once.
+ */
 export class RestoredStates {
   readonly #losses = new Map<string, RestoreLoss & { state: string; at: number }>();
   readonly #restarts = new Map<string, { readonly state: string; readonly actor: string }>();

@@ -3,19 +3,26 @@ import { clocksStandStill, refusal } from '../../protocol/without-clock.ts';
 
 const standIns = new WeakSet<object>();
 
-/** The properties that XState and Faultline read from any function in a machine. A stub must answer them normally. */
+/**
+ * The properties that XState and Faultline read from any function in a machine. A stub for a value that could not be
+ * loaded must answer these reads normally.
+ */
 const askedOfFunctions: ReadonlySet<string | symbol> = new Set(['name', 'length']);
 
-/** The methods of a logger. A step may call them on a stub, because its result doesn't depend on what it logs. */
+/**
+ * The methods of a logger. A step may call them on the stub for a value that could not be loaded, because the step's
+ * result doesn't depend on what it logs.
+ */
 const logMethods: ReadonlySet<string | symbol> = new Set(['debug', 'error', 'info', 'log', 'warn']);
 
 /**
- * A value in place of one that could not be loaded, such as the client of a database.
+ * Makes a stub for a value that could not be loaded, such as the client of a database.
  *
- * While the file loads, its fields and results are stubs too, but it refuses to become a text or a list of keys: the
- * structure of a machine must not come from it. Later it is an idle function, and a step that uses it is not explored.
+ * While the user's file loads, the stub's fields and results are stubs too. But converting it to a string or listing
+ * its keys throws, because the structure of a machine must not come from a stub. Later the stub is a function that does
+ * nothing, and a step that uses it is not explored.
  *
- * @param name - The name of its variable.
+ * @param name - The name of the variable that the stub replaces.
  */
 export function standIn(name: string, isLoading: () => boolean): object {
   const refuse = refusal(name, 'missing');
@@ -48,7 +55,10 @@ export function standIn(name: string, isLoading: () => boolean): object {
   return value;
 }
 
-/** Whether a stub is a part of a machine, such as an action that may really change the context. */
+/**
+ * Whether a machine contains a stub for something that could not be loaded, such as an action whose real version may
+ * change the context.
+ */
 export function hasStandIn({ config, implementations }: AnyStateMachine): boolean {
   const parts = new Set<unknown>([config, implementations.actions, implementations.guards]);
   // The loop also visits the nested values that it adds to `parts`.

@@ -16,9 +16,10 @@ export interface CommentedChart {
 }
 
 /**
- * The comments on the states of a chart, by their paths. They come from the written chart with the same id that has the
- * most of its states, and no others. So a chart that `alterChart` has extended keeps its comments. Without such an id,
- * the states must be the same. A comment on which two such charts disagree is left out.
+ * The source comments on the states of a running chart, by their paths. `written` has the charts found in the source
+ * files. Of those with the same id and no unknown states, the one with the most states is used, so a chart that
+ * `alterChart` has extended keeps its comments. Without a matching id, the states must be exactly the same. If two
+ * charts match equally well, a comment on which they disagree is left out.
  */
 export function stateComments(
   { id, states }: ChartOutline,
@@ -45,7 +46,9 @@ export function stateComments(
   );
 }
 
-/** An outline in which each state without a description has its comment instead. */
+/**
+ * A copy of the data for drawing a chart, in which each state without a `description` has its source comment instead.
+ */
 export function withStateComments(
   outline: ChartOutline,
   written: readonly CommentedChart[] = [],

@@ -7,7 +7,7 @@ import { isCollection, membersOf } from '../../protocol/values/object-kinds.ts';
  * It finds them by comparing two results of the same step.
  *
  * @param other - The result of the same step, computed a second time.
- * @param name - The constant for texts that have nothing in common.
+ * @param name - What replaces a string that differs in more than its digits.
  */
 export function steadyValue(one: unknown, other: unknown, name = 'value'): unknown {
   if (Object.is(one, other)) return one;
@@ -32,7 +32,7 @@ export function steadyValue(one: unknown, other: unknown, name = 'value'): unkno
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * A copy of the record `one` in which each key that differs from those of `other`, such as a generated id, is replaced
+ * A copy of the object `one` in which each key that differs from those of `other`, such as a generated id, is replaced
  * by a constant.
  */
 function withSteadyKeys(one: Fields, other: Fields): Fields {

@@ -184,7 +184,7 @@ export function runsReceivers(chart: AnyStateMachine): boolean {
   return actorLogicOf(chart).some((logic) => isMachine(logic) && logic.events.length > 0);
 }
 
-/** The name by which an events file declares the answers of an invoked actor. */
+/** The name under which an `--events` file declares the results of an invoked actor. */
 export function keyOfInvoke(
   { id, src }: { readonly id: string; readonly src: unknown },
   node: AnyStateNode,
@@ -196,7 +196,7 @@ export function keyOfInvoke(
 /** An invoked actor whose failure no state handles. */
 export interface UnhandledFailure {
   readonly state: AnyStateNode;
-  /** The actor's name, as in the declaration of its answers. */
+  /** The name under which an `--events` file declares the actor's results. */
   readonly actor: string;
   /** Whether the actor's code shows a way to fail, such as a `throw`. */
   readonly isLikely: boolean;

@@ -22,8 +22,8 @@ import {
 import { fixedSourcesOf } from './machine-policy.ts';
 
 /**
- * The errors that guards and actions threw, one for each event and message. If a payload on the path was generated,
- * the error may be due to that.
+ * The findings for the errors that guards and actions threw, one for each event and error message. If the check has
+ * made up a payload on the path to an error, that payload may be the cause.
  */
 export function thrownErrors(findingContext: FindingContext): readonly MachineFinding[] {
   const { system, explored, machine } = findingContext;
@@ -37,7 +37,8 @@ export function thrownErrors(findingContext: FindingContext): readonly MachineFi
     return { failed, event, isCertain, isAssumed: !isCertain && (isMadeUp || event.isAssumed) };
   });
   let pathCount = 0;
-  // Errors that don't depend on generated data come first, so that doubtful ones don't use up the limit on paths.
+  // Only a limited number of errors are reported, because each needs a search for its path. Errors that don't depend on
+  // generated data come first, so that doubtful ones don't use up that limit.
   for (const { failed, event, isCertain, isAssumed } of failures.toSorted(
     (one, other) => Number(one.isAssumed) - Number(other.isAssumed),
   )) {
@@ -45,7 +46,8 @@ export function thrownErrors(findingContext: FindingContext): readonly MachineFi
     const key = JSON.stringify([event.text, cause]);
     const at = explored.firstOf.get(failed.state.key);
     const known = found.get(key);
-    // An error that may be due to a generated payload can be certain in another state.
+    // An error that was first seen after a generated payload may also occur without one, in another state. The certain
+    // finding then replaces the doubtful one.
     if (known !== undefined && (isAssumed || known.kind !== 'mayThrow')) continue;
     const limit = isAssumed ? pathsMax : certainPathsFactor * pathsMax;
     if (pathCount >= limit || at === undefined) continue;
@@ -73,10 +75,13 @@ export function thrownErrors(findingContext: FindingContext): readonly MachineFi
   return errors.slice(0, pathsMax);
 }
 
-/** Errors that don't depend on generated data may use this many times the usual number of searches for a path. */
+/**
+ * Only a limited number of errors are reported, because each needs a search for the path that leads to it. For errors
+ * that don't depend on generated data, that limit is this many times higher.
+ */
 const certainPathsFactor = 5;
 
-/** Matches the mistakes in the use of a variable, which no value causes. */
+/** Matches the messages of errors that come from misusing a variable, and that no payload can cause or prevent. */
 const misusedVariable =
   /^(?:[\w$]+ is not defined|Assignment to constant variable\.|Cannot access '[\w$]+' before initialization)$/;
 
@@ -90,8 +95,9 @@ function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]
 }
 
 /**
- * Whether `assertEvent` has rejected an event whose type XState or the chart names. It compares only the type, so no
- * payload would pass. Any other type may have been generated, for a wildcard or as part of a payload.
+ * Whether `assertEvent` has rejected an event whose type comes from XState or is written in the chart. `assertEvent`
+ * compares only the type, so no payload would pass. Any other type may have been made up by the check, for a wildcard
+ * or as part of a payload.
  */
 function assertsOtherEvent(error: FaultlineError, chart: AnyStateMachine): boolean {
   const json = errorTexts.assertedEvent.exec(causeOf(error).detail)?.[1];
@@ -125,7 +131,10 @@ function isProbable(error: FaultlineError, model: Model): boolean {
   return fixedSourcesOf(model).every((name) => onlyIds.includes(name));
 }
 
-/** The fix for the author of a single machine, who declares answers in an events file instead of a role. */
+/**
+ * The advice on how to fix an error, worded for the author of a single machine, who declares the results of actors in
+ * an `--events` file instead of a role.
+ */
 function fixOf(error: FaultlineError): Pick<MachineFinding, 'fix' | 'answers'> {
   const name = platformNameIn(error);
   if (name !== undefined) {
@@ -140,7 +149,7 @@ function fixOf(error: FaultlineError): Pick<MachineFinding, 'fix' | 'answers'> {
   return { answers, fix: `write ${notes} to events.json, and add --events events.json.` };
 }
 
-/** Matches errors about null, which no generated payload contains. They are probably real. */
+/** Matches error messages that mention `null`. No generated payload contains null, so such errors are probably real. */
 const isNull = /\bnull\b/;
 
 /** A line of a stack trace, with the file and the line number. */

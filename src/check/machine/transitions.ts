@@ -36,7 +36,7 @@ export interface ChartAction {
   readonly assigns: readonly string[];
 }
 
-/** The properties that XState stores on its own effects and guards. */
+/** The properties that XState stores on its built-in actions and guards, such as `assign(…)` and `and([…])`. */
 interface BuiltIn {
   readonly type?: unknown;
   readonly assignment?: unknown;
@@ -93,7 +93,7 @@ function nameOf(action: unknown): string | undefined {
   return typeof type === 'string' ? type : undefined;
 }
 
-/** Whether an effect is a plain function, whose result XState ignores. */
+/** Whether an action is a plain function, whose result XState ignores. */
 function isPlainFunction({ code }: Pick<ChartAction, 'code'>): boolean {
   return (code as BuiltIn).type === undefined;
 }
@@ -115,14 +115,14 @@ function assignedBy(code: Code): readonly string[] {
   return isClosed ? (codeText(assignment as Code)?.keys ?? []) : [];
 }
 
-/** Whether an effect may change the context, and its code doesn't say which parts. */
+/** Whether an action may change the context, and its code doesn't say which fields. */
 export function isOpaque({ code, assigns }: ChartAction): boolean {
   return (
     assigns.length === 0 && /\.(?:assign|enqueueActions)$/.test(String((code as BuiltIn).type))
   );
 }
 
-/** The author's functions in an effect. */
+/** The user's functions in an action, such as the callback of an `assign`. */
 export function functionsIn(effect: Pick<ChartAction, 'code'>): readonly ParsedFunction[] {
   const { code } = effect;
   const assigned: readonly unknown[] = Object.values((code as BuiltIn).assignment ?? {});

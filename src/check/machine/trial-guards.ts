@@ -4,8 +4,8 @@ import { answerIn, guardResultOf, type Ask } from './program-answers.ts';
 import type { GuardCall } from '../../protocol/policy.ts';
 
 /**
- * Evaluates guards during the trial runs of a machine. Payloads aren't known yet, so a guard that reads one can be
- * forced to be true or false.
+ * Evaluates guards during the trial runs, which find out what payloads a machine expects. The payloads aren't known
+ * yet, so a guard that reads one can be forced to be true or false.
  */
 export class TrialGuards {
   /**
@@ -15,7 +15,10 @@ export class TrialGuards {
   #chosen = 0;
   /** How many guards that read a payload have been evaluated in this step. */
   #passed = 0;
-  /** How many guards that read a payload can be forced for the current event. */
+  /**
+   * How many guards have read a payload for the current event. Each of them is then forced to be true in a step of its
+   * own.
+   */
   count = 0;
   #evaluations = 0;
   #isAsWritten = false;
@@ -48,7 +51,10 @@ export class TrialGuards {
     return guardResultOf(call, askPayload);
   }
 
-  /** Runs a function while all guards return their real results, without being forced or tried with other values. */
+  /**
+   * Runs a function while all guards return their real results. Otherwise a trial run forces guards to be true or
+   * false, and evaluates them with made-up payloads.
+   */
   asWritten<Value>(run: () => Value): Value {
     this.#isAsWritten = true;
     const value = run();
@@ -56,7 +62,10 @@ export class TrialGuards {
     return value;
   }
 
-  /** Makes each guard be tried with candidate values again, now that more is known about the payloads. */
+  /**
+   * Forgets which guards were evaluated with candidate values for their payloads, so that they are tried again now that
+   * more is known about the payloads.
+   */
   tryAgain(): void {
     this.#trials.clear();
   }
@@ -83,8 +92,8 @@ const askPayload: Ask = (event, name, choices) => {
 };
 
 /**
- * How often a guard is tried with candidate values for its payloads: in each of its first `all` contexts, and up to
- * `shapes` times in contexts with a new shape.
+ * How often a guard is evaluated with candidate values for its payloads: the first `all` times that it is called, and
+ * after that only if the context looks new (see {@link shapeOf}), up to `shapes` times in total.
  */
 const trialsMax = { all: 4, shapes: 16 };
 
@@ -97,7 +106,10 @@ const evaluationsMax = 4000;
 /** The most guards that are forced to be true, one after the other, for one event. */
 const guardsMax = 8;
 
-/** The context of a machine during a trial run. Its values may be payloads that are still unknown. */
+/**
+ * The context of a machine during a trial run. Its values may be proxies that stand for payloads which are still
+ * unknown.
+ */
 export type ProbedContext = Readonly<Record<string, unknown>>;
 
 /**
@@ -113,8 +125,14 @@ export function shapeOf(value: unknown): string {
   return isActor(value) ? 'actor' : `record ${Math.min(Object.keys(value).length, shapeItemsMax)}`;
 }
 
-/** In a shape, numbers are capped at this value, and strings are cut to this length. */
+/**
+ * When a trial run tests whether a context is new, all numbers from this value up count as equal, and only this many
+ * characters of a string are compared.
+ */
 const shapesMax = 10;
 
-/** In a shape, all lists and records with at least this many items count as equal. */
+/**
+ * When a trial run tests whether a context is new, all lists with at least this many items count as equal, and so do
+ * all objects with at least this many keys.
+ */
 const shapeItemsMax = 3;

@@ -7,10 +7,11 @@ import type {
 import { isRecord } from '../../protocol/records.ts';
 
 /**
- * Makes the generated values of a check fit the types that the machine declares. A value that fits stays, because a
- * guard may ask for it. A field with few possible values gets each of them.
+ * Makes the example values that a check has generated, such as payloads, fit the TypeScript types that the machine
+ * declares. A value that fits stays, because a guard may ask for it. A field with few possible values gets each of
+ * them.
  *
- * @param notes - What the user declares, which stays as it is.
+ * @param notes - The values and types that the user has declared. These values stay as they are.
  */
 export function fitExamples(examples: MachineNotes, notes: MachineNotes): MachineNotes {
   const { types } = notes;
@@ -44,7 +45,9 @@ function fitEvents(
   });
 }
 
-/** The maximum number of examples of one value, unless it had more before. */
+/**
+ * The most examples that are kept for one event or result, unless there were more before they were fitted to its type.
+ */
 const valuesMax = 16;
 
 /** A union with more members than this is not listed completely. */
@@ -52,14 +55,15 @@ const membersMax = 8;
 
 function fitAll(values: readonly unknown[], type: ValueType, name: string): readonly unknown[] {
   const fitted = values.map((value) => fit(value, type, name));
-  // The closest fit of each example comes first, so that the limit never drops an example for a variant of another.
+  // Each example may give several values of the declared type. The most similar value of each comes first, so that the
+  // limit never drops one example in favor of a variant of another.
   const all = distinct([...fitted.map(([first]) => first), ...fitted.flat()]);
   return all.slice(0, Math.max(valuesMax, values.length));
 }
 
 /** Converts an example to values of a declared type, the most similar one first. It returns at least one value. */
 function fit(value: unknown, type: ValueType, name: string): readonly unknown[] {
-  // A reference to an actor, or a function: see `withFunctions`.
+  // An example that stands for an actor, or for a function (`{ "()": result }`), is left as it is.
   const isOpaque = isRecord(value) && ('()' in value || 'xstate$$type' in value);
   const members = membersOf(type);
   if (isOpaque || members.some(({ kind }) => kind === 'unknown')) return [value];
@@ -107,8 +111,8 @@ function closestRecords(value: object, members: readonly ValueType[]): readonly 
 }
 
 /**
- * Converts an example of a record to a declared type, and adds its required fields. A field that the type lacks stays,
- * because the machine reads it, perhaps through a cast.
+ * Converts an example object to a declared type, and adds the type's required fields. A field that the type lacks
+ * stays, because the machine reads it, perhaps through a cast.
  */
 function fitRecord(value: Readonly<Record<string, unknown>>, fields: Fields): readonly object[] {
   const keys = Object.keys(value);

@@ -176,8 +176,8 @@ function howToGetFurther(
 }
 
 /**
- * The generated values that may decide whether a transition is taken, each as the contents of an events file. The most
- * direct cause comes first.
+ * The values that the check has generated, such as payloads, and that may decide whether a transition is taken. Each
+ * has the form of an `--events` file, so that the user can replace it. The most direct cause comes first.
  */
 function linesBehind(
   { machine: { chart, assumed }, explored, system }: FindingContext,
@@ -220,14 +220,14 @@ function storesEvent(effect: ChartAction, parts: readonly string[]): boolean {
   return parts.some(mayAssign) && functionsIn(effect).some(readsEvent);
 }
 
-/** Whether code reads its event, or parameters, which mostly come from it. */
+/** Whether a guard or an action reads its event, or its `params`, which mostly come from the event. */
 function readsEvent({ parameters, nodes }: ParsedFunction): boolean {
   return parameters.length > 1 || nodes.some((node) => refersTo(node, 'event', 'params'));
 }
 
 /**
- * The generated payload or answer for a transition's event, as the contents of an events file. Empty if none was
- * generated.
+ * The payload or the actor's result that the check has generated for a transition's event, in the form of an `--events`
+ * file. Empty if none was generated.
  */
 function lineFor({ source, type }: Transition, assumed: MachineNotes): readonly MachineNotes[] {
   const event = assumed.events?.find((one) => one.type === type && hasPayload(one));
@@ -243,7 +243,8 @@ function lineFor({ source, type }: Transition, assumed: MachineNotes): readonly 
 }
 
 /**
- * The transitions that an error may have prevented, by their position without an index. The error is reported already.
+ * The transitions that may not have been taken only because a guard or an action threw, by their position without an
+ * index, such as `prepared.on.commit`. The error itself is reported already.
  */
 function failingTransitions({ system }: FindingContext): ReadonlySet<string> {
   const process = system.stateSlots.processes[0] as ProcessTable;

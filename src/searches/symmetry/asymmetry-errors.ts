@@ -71,7 +71,7 @@ export function differentStart(
 /**
  * The options of a process that tell symmetric processes apart.
  *
- * @param image - The process that takes its place in the exchange.
+ * @param image - The process that takes the place of `process` when two processes are swapped.
  * @param ids - The symmetric processes, of which two are exchanged.
  */
 function asymmetriesOf(

@@ -14,26 +14,32 @@ import { combinedHash } from '../../base/random.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
 
 /**
- * Puts interchangeable processes into a canonical order: all states that differ only by a permutation are
- * arranged into the same state.
+ * Puts interchangeable processes into a canonical order: all states that differ only by a permutation are arranged into
+ * the same state.
  *
- * Each process gets a color: a hash of its own state and of every place where another part of the state
- * names it. Sorting by color decides the order, except between processes of equal color. If exchanging them
- * changes the state, the colors of the processes that they refer to are added. If that doesn't separate them
- * either, every choice is tried and the smallest result is taken.
+ * Each process gets a color: a hash of its own state and of every place where another part of the state names it.
+ * Sorting by color decides the order, except between processes of equal color. If exchanging them changes the state,
+ * the colors of the processes that they refer to are added. If that doesn't separate them either, every choice is tried
+ * and the smallest result is taken.
  *
- * Cost: a few table reads per process and slot.
+ * Cost: a few table reads for each process and slot of a state (such as a process or a channel).
  * Source: McKay & Piperno, "Practical Graph Isomorphism, II", 2014: refinement and individualization.
  */
 export class CanonicalOrder {
   readonly #exchanges: Exchanges;
   readonly #processColors: ProcessColors;
   readonly #memory: KernelMemory;
-  /** The record in WebAssembly memory from which the kernel reads the groups, and the addresses of the other arrays. */
+  /**
+   * The struct in WebAssembly memory from which the WebAssembly code reads the groups of interchangeable processes, and
+   * the addresses of the other arrays.
+   */
   readonly #fields: Int32Array;
   readonly #pairs: Int32Array;
   #values: Int32Array;
-  /** The number of slots and the `changeCount` of the exchanges when the kernel's addresses were last updated. */
+  /**
+   * The number of parts of a state, and `Exchanges.changeCount`, when the WebAssembly code was last given the addresses
+   * of its tables. If either has changed since, these addresses are outdated.
+   */
   #told = { slotCount: 0, changeCount: 0 };
 
   constructor(stateSlots: StateSlots, exchanges: Exchanges) {
@@ -57,8 +63,8 @@ export class CanonicalOrder {
   }
 
   /**
-   * Lets the WebAssembly kernel put the states in a buffer into canonical order, starting at the index `first`. It
-   * stops at a state for which sorting by known colors isn't enough.
+   * Lets WebAssembly code put the processes of the states in a buffer into canonical order, starting at the index
+   * `first`. It stops at a state for which sorting the processes by their cached hashes isn't enough.
    *
    * @param writes - Whether to replace each state by its result.
    * @returns The index of the first state that needs {@link arrange}, or the number of states.
@@ -103,7 +109,7 @@ export class CanonicalOrder {
   /**
    * Permutes the processes of a state in place into their canonical order.
    *
-   * @param taken - Receives the exchanges that were applied.
+   * @param taken - Receives the swaps of two processes that were applied.
    */
   arrange(slots: Int32Array, taken?: Exchange[]): void {
     const colors = this.#processColors.colorsOf(slots);
@@ -132,7 +138,7 @@ export class CanonicalOrder {
     taken?.push(...toLeast);
   }
 
-  /** Sorts the processes of each group by color. Rearranges the colors, too. */
+  /** Sorts each group of interchangeable processes in a state by their hashes in `colors`. Rearranges `colors`, too. */
   #sort(slots: Int32Array, colors: Int32Array, taken: Exchange[] | undefined): void {
     for (const group of this.#exchanges.groups) {
       for (let place = 0; place < group.length - 1; place += 1) {
@@ -155,8 +161,8 @@ export class CanonicalOrder {
   }
 
   /**
-   * Finds processes that have the same color, although exchanging two of them changes the state. Undefined if there are
-   * none.
+   * Finds processes that have the same hash in `colors`, although swapping two of them changes the state. Undefined if
+   * there are none.
    */
   #findTie(slots: Int32Array, colors: Int32Array): readonly number[] | undefined {
     for (const group of this.#exchanges.groups) {
@@ -172,8 +178,8 @@ export class CanonicalOrder {
   }
 
   /**
-   * The tied processes that are worth trying first. Of processes whose exchange doesn't change the state, one is
-   * enough.
+   * Of some processes with equal hashes, those that are worth trying in the first position. If swapping two processes
+   * doesn't change the state, one of the two is enough.
    */
   #choices(slots: Int32Array, tie: readonly number[]): readonly number[] {
     const choices: number[] = [];

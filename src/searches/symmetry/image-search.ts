@@ -21,15 +21,14 @@ export type ImageTest = (
 const permutationsMax = 720;
 
 /**
- * Searches all images of a state or a step, which are its copies with permuted processes, for one in which a test is
- * true.
+ * Searches all permutations of the processes in a state or a step for one in which a test, such as a property, is true.
  *
- * A test only knows the answers to its questions. So it is enough to try every order of different answers: when a
- * property asks whether processes have committed, two processes that have are alike. Once tried, the same answers in
- * another state are not tried again.
+ * The test only learns about a state by asking questions, such as "has this process committed?". Two processes that
+ * give the same answers are alike, so only the orders of different answers are tried. The result is cached for other
+ * states with the same answers.
  *
- * Answers that contain names of interchangeable processes depend on the whole permutation. Then only processes whose
- * exchange changes nothing are alike.
+ * Answers that contain names of interchangeable processes depend on the whole permutation. Then two processes are only
+ * alike if swapping them changes nothing.
  *
  * Cost: one lookup per state. One test for each order of different answers, as in a search without symmetry.
  */
@@ -49,18 +48,24 @@ export class ImageSearch {
   readonly #isMember: readonly boolean[];
   readonly #names: readonly string[];
   #questions: readonly (readonly [key: string, question: SlotQuestion])[] = [];
-  /** The number of slots that states had when the cached results were computed. More slots invalidate them. */
+  /**
+   * How many parts, such as processes and channels, a state had when the cached results were computed. A new part
+   * invalidates these results.
+   */
   #slotCount = 0;
   #readsNames = false;
   /**
-   * For each slot and value, its type plus one, or 0 if not computed yet. Values have the same type if they give the
-   * same answers to all questions.
+   * For each slot of a state (such as a process or a channel) and each of its values, a class number plus one, or 0 if
+   * not computed yet. Values are in the same class if they agree on everything that the property has read so far.
    */
   #types: Int32Array<ArrayBuffer>[] = [];
   readonly #numbers = new Map<string, number>();
   /** The cached results of {@link isFound}, by the key from `#keyOf`, which ignores the order of the processes. */
   readonly #known = new Map<string | number, boolean>();
-  /** The base in which `#keyOf` combines types into one number. It is greater than every type. */
+  /**
+   * `#keyOf` combines one number for each part of a state into a cache key, like digits. This is the base, which is
+   * greater than each of these numbers.
+   */
   #radix = 4;
   readonly #sorted: number[] = [];
 
@@ -75,7 +80,10 @@ export class ImageSearch {
     readonly name: string;
     readonly system: System;
     readonly exchanges: Exchanges;
-    /** The queries of the property's functions. They record the questions that `test` asks about a state. */
+    /**
+     * The property's functions. Each keeps a list of what `test` has read from states, such as whether a process has
+     * committed.
+     */
     readonly queries: readonly Query[];
     readonly test: ImageTest;
   }) {
@@ -110,16 +118,20 @@ export class ImageSearch {
     return isFound;
   }
 
-  /** The exchanges that lead to an image for which the test is true. Undefined if there is none. */
+  /**
+   * The swaps of processes after which the test is true for a state, or for the two states of a step. Undefined if no
+   * permutation makes the test true.
+   */
   find(states: readonly Int32Array[]): readonly Exchange[] | undefined {
     for (;;) {
       this.#learnQuestions();
       this.#exchanges.addChannels();
       const all = states.map((slots) => slotsNow(this.#system, slots));
-      // `#keyOf` is called for its side effect: it notices if any answer contains the name of a process.
+      // `#keyOf` is called for its side effect: it notices if any data that the property reads contains the name of a
+      // process.
       this.#keyOf(all[0]!, all[1]);
       const found = this.#findFrom(all, 0, []);
-      // New questions can distinguish values that were equivalent until now.
+      // If the property has read something new, processes that seemed alike may now differ, so the search is repeated.
       if (found !== undefined || !this.#learnQuestions()) return found;
     }
   }
@@ -166,8 +178,9 @@ export class ImageSearch {
   }
 
   /**
-   * Clears the caches if the property has asked new questions or the state has new slots, and returns whether it did. A
-   * property that reads all messages will ask about the new slots.
+   * Clears the caches if the property has read something new from a state, or if states have gained a part, such as a
+   * channel. (A property that reads all messages will read the new channel, too.) Returns whether the caches were
+   * cleared.
    */
   #learnQuestions(): boolean {
     let count = 0;
@@ -183,8 +196,8 @@ export class ImageSearch {
   }
 
   /**
-   * A cache key for the answers that a state or a step gives, ignoring the order of interchangeable processes. It is a
-   * number if that fits, and undefined if the answers contain names.
+   * A cache key for all that the property reads from a state or a step, ignoring the order of interchangeable
+   * processes. The key is a number if that fits, and undefined if the property reads the names of such processes.
    */
   #keyOf(before: Int32Array, after: Int32Array | undefined): string | number | undefined {
     if (this.#readsNames) return undefined;
@@ -214,14 +227,16 @@ export class ImageSearch {
   }
 
   #typeAt(slot: number, before: Int32Array, after: Int32Array | undefined): number {
-    // A state that was stored before a channel was added lacks its slot. The value 0 means that the channel is empty.
+    // A state that was stored before a channel was added has no entry for that channel. The value 0 means that the
+    // channel is empty.
     const type = this.#typeOf(slot, before[slot] ?? 0);
     return after === undefined ? type : type * this.#radix + this.#typeOf(slot, after[slot] ?? 0);
   }
 
   /**
-   * The type of a slot's value: a number that is equal for values with equal answers to all questions. For an
-   * interchangeable process, this covers the answers that it would give in the place of each member of its group.
+   * Classifies the value of a slot of a state (such as a process or a channel): the result is equal for values that
+   * agree on everything that the property has read so far. For an interchangeable process, this includes what the
+   * property would read if the process took the place of any other in its group.
    */
   #typeOf(slot: number, value: number): number {
     const types = this.#types[slot]!;
@@ -256,8 +271,8 @@ export class ImageSearch {
   }
 
   /**
-   * Whether a question or its answer may contain the name of an interchangeable process. An answer that is a string
-   * lists messages, which have a sender and a receiver.
+   * Whether something that a property reads from a state (`key`), or the result (`answer`), may contain the name of an
+   * interchangeable process. A result that is a string lists messages, which have a sender and a receiver.
    */
   #hasNames(key: string, answer: string | number): boolean {
     if (typeof answer === 'string') return answer !== '';

@@ -23,12 +23,12 @@ interface MonitorStep extends HeardStep {
 }
 
 /**
- * Verifies that charts don't distinguish interchangeable processes: exchanging two processes in a local state and an
- * event must exchange them in the result.
+ * Verifies that charts don't distinguish interchangeable processes: swapping two processes in a local state and an
+ * event must swap them in the result of the step.
  *
- * Each step that a search stores is compared with its images under all permutations: an image is stored in turn, so
- * exchanges of neighbors suffice. Each local state must also enable the images of the actions that its own image
- * enables. The rest of the system is the same for all processes by construction.
+ * Each step that a search caches is compared with the same step after a swap. That step is cached and compared in turn,
+ * so swaps of adjacent processes cover all permutations. A local state and its swapped version must also enable the
+ * same actions, apart from the swap. The rest of the system is the same for all processes by construction.
  *
  * Cost: the local steps of the whole system, which a search without symmetry would compute, too.
  */
@@ -40,8 +40,8 @@ export class Interchangeability {
   readonly #stateSlots: StateSlots;
   readonly #exchanges: readonly Exchange[];
   /**
-   * A cache of permuted triggers other than messages: by exchange, by the process that gets the permuted trigger, and
-   * by the original trigger.
+   * A cache for the causes of steps other than messages, such as stimuli, with two processes swapped. Its keys are the
+   * swap, the process that gets the swapped cause, and the original cause.
    */
   readonly #triggers: ReadonlyMap<Exchange, readonly Map<Trigger, Trigger>[]>;
   /**
@@ -49,7 +49,10 @@ export class Interchangeability {
    */
   readonly #taken: ProcessStep[] = [];
   readonly #heard: MonitorStep[] = [];
-  /** The answers of `obsolete` that haven't been compared with their permutations yet. */
+  /**
+   * The messages and local states for which a role's `obsolete` function was called, and whose results haven't been
+   * compared with those for permuted processes yet.
+   */
   readonly #answered: MessageAt[] = [];
   readonly #followed: DroppedAt[] = [];
   /** For each process, the number of local states whose enabled actions were compared. */
@@ -81,7 +84,8 @@ export class Interchangeability {
       stateSlots.obsolete.orbitOf = (asked) => this.#orbitOf(asked);
       stateSlots.obsolete.onFollow = (reached) => this.#followed.push(reached);
     }
-    // Only partitions that list processes need a check. A shape that is given by its name treats all processes alike.
+    // Only partitions that list processes need a check. An entry of `shapes` that is a string treats all processes
+    // alike.
     if (model.faults.partition?.shapes?.some((shape) => typeof shape !== 'string') !== true) return;
     for (const exchange of this.#exchanges) {
       for (const at of stateSlots.partitions.keys()) exchange.partition(at + 1);
@@ -126,8 +130,9 @@ export class Interchangeability {
   }
 
   /**
-   * Checks that each action which a local state enables is also enabled, permuted, in the permuted local state. The
-   * reverse is checked when that state has its turn, because an exchange is its own inverse.
+   * Checks that each action which a local state enables is still enabled when two processes are swapped in both the
+   * state and the action. The reverse is checked when the swapped state has its turn, because a swap is its own
+   * inverse.
    */
   #compareOffers(process: number, local: number, exchange: Exchange): void {
     const { processes } = this.#stateSlots;
@@ -136,8 +141,8 @@ export class Interchangeability {
     if (!alive || paused) return;
     const there = processes[exchange.permutation.places[process]!]!;
     const offered = new Set(there.offersIn(exchange.local(process, local)));
-    // A `stimuli` function can give equal events with their keys in different orders, so triggers are also compared by
-    // value.
+    // A `stimuli` function can give equal events with their keys in different orders, so the events are also compared
+    // by value.
     const isOffered = (image: Trigger) =>
       offered.has(image) || [...offered].some((other) => there.triggerLike(other) === image);
     for (const trigger of table.offersIn(local)) {
@@ -153,7 +158,10 @@ export class Interchangeability {
     }
   }
 
-  /** Permutes a trigger other than a message: the result is the trigger that the process's counterpart would get. */
+  /**
+   * Swaps two processes in the cause of a step, such as a stimulus, but not a message. The result is what the process
+   * that takes the place of `process` would get.
+   */
   #triggerImage(process: number, trigger: Trigger, exchange: Exchange): Trigger {
     const { names, places } = exchange.permutation;
     const there = places[process]!;
@@ -167,8 +175,8 @@ export class Interchangeability {
       for (const exchange of this.#exchanges) this.#compareObsolete(asked, exchange);
     }
     this.#answered.length = 0;
-    // In a representative, another process may take the receiver's place. So a dropped message has to stay obsolete in
-    // the permuted local states, too.
+    // When a state is put into canonical order, another process may take the receiver's place. So a message that was
+    // dropped as obsolete has to stay obsolete in the permuted local states, too.
     for (const earlier of this.#followed) {
       const after = { earlier, action: undefined };
       const images = this.#exchanges.map((exchange) => ({ ...exchange.messageAt(earlier), after }));
@@ -180,7 +188,7 @@ export class Interchangeability {
   #orbitOf(asked: MessageAt): readonly MessageAt[] {
     const keyOf = ({ process, local, message }: MessageAt) => `${process} ${local} ${message}`;
     const orbit = new Map([[keyOf(asked), asked]]);
-    // This loop also visits the entries that it adds, until the orbit is closed under all exchanges.
+    // This loop also handles the entries that it adds, until no swap of two processes gives a new entry.
     for (const known of orbit.values()) {
       for (const exchange of this.#exchanges) {
         const image = exchange.messageAt(known);
@@ -218,8 +226,8 @@ export class Interchangeability {
   }
 
   /**
-   * The step that the counterpart of a process takes in the permuted local state, on the permuted trigger. Undefined if
-   * that throws an error.
+   * Computes the step that corresponds to `own` when two processes are swapped in its process, its local state and its
+   * event. Undefined if that step throws an error.
    */
   #imageOf(own: ProcessStep, exchange: Exchange): ProcessStep | undefined {
     const process = exchange.permutation.places[own.process]!;
@@ -260,8 +268,8 @@ export class Interchangeability {
     const image = exchange.value(slot, state);
     const observation = table.observation(there);
     const after = table.hear(image, observation);
-    // Also compares `hearAll`, in which a monitor stays in a violation that it passes through, and records that it has
-    // left a hot state.
+    // Also compare the results of `hearAll`, which differ from those of `hear`: the monitor stays in a violating state
+    // that it passes through, and remembers that it has left a hot state (one that it must not stay in forever).
     const staying = table.hearAll(state, [table.observation(event)]);
     const staysAlike = table.hearAll(image, [observation]) === exchange.value(slot, staying);
     if (staysAlike && after === exchange.value(slot, next)) return;
@@ -280,7 +288,10 @@ export class Interchangeability {
     }
   }
 
-  /** The emissions of a step, with the details that a crash in the middle of the step could reveal. */
+  /**
+   * The messages and observations that a step emits, with the details that a crash in the middle of the step could
+   * reveal, such as the durable data written so far.
+   */
   #emittedBy({ process, local, outcome: { step } }: ProcessStep): readonly Emitted[] {
     const { model, messageTable } = this.#stateSlots;
     const { durable } = model.processes[process]!;
@@ -302,8 +313,8 @@ export class Interchangeability {
   }
 
   /**
-   * Whether the timers after permutation await the permuted processes. That matters for accurate timeouts and for
-   * sessions.
+   * Whether the timers in the permuted step await the same processes as in the original, apart from the permutation.
+   * That matters with `timeouts: 'accurate'`, and for the sessions of a server.
    */
   #areAwaitedAlike(own: ProcessStep, image: ProcessStep, { permutation }: Exchange): boolean {
     const { model, processes } = this.#stateSlots;
@@ -319,7 +330,7 @@ export class Interchangeability {
   }
 }
 
-/** Whether a chart reacts to a trigger, or throws an error. */
+/** Whether a chart reacts to an event or a timer, or throws an error on it. */
 function mayTake(table: ProcessTable, local: number, trigger: Trigger): boolean {
   try {
     return table.take(local, trigger).step.taken;
@@ -328,7 +339,10 @@ function mayTake(table: ProcessTable, local: number, trigger: Trigger): boolean 
   }
 }
 
-/** A trigger under a permutation of processes. Timers are part of a chart and keep their names. */
+/**
+ * The cause of a step, such as an event, with the processes in its data renamed. Timers are part of a chart and keep
+ * their names.
+ */
 function triggerWith(trigger: Trigger, names: ProcessNames): Trigger {
   switch (trigger.kind) {
     case 'event':
@@ -343,8 +357,8 @@ function triggerWith(trigger: Trigger, names: ProcessNames): Trigger {
 /** A message or an observation that a step emits, in a form that can be compared with that of a permuted step. */
 interface Emitted {
   /**
-   * Numbers the parts of a step that a crash can tell apart. Within one stage, the order of messages to different
-   * receivers doesn't matter.
+   * A crash can cut a step short, for example between two durable writes. This numbers the stages of the step that such
+   * a crash can tell apart. Within one stage, the order of messages to different receivers doesn't matter.
    */
   readonly stage: number;
   /** The index of the receiver; -1 for an observation. */

@@ -10,14 +10,17 @@ export interface ProcessPermutation {
 
 /** For each process, by name, the name of the process that it replaces, in the order of the processes. */
 export interface ProcessNames extends ReadonlyMap<string, string> {
-  /** The paths of lists in which the order of processes matters: see {@link orderedListsIn}. Default: none. */
+  /**
+   * The paths of the lists of process names whose order matters. Renaming sorts all other such lists, as if they were
+   * sets. Default: none.
+   */
   readonly orderedLists?: ReadonlySet<string>;
 }
 
 /**
- * Applies a permutation of processes to plain data: replaces their names in values and in the keys of records. Values
- * without names stay the same objects. A list of distinct process names counts as a set, unless it is one of the
- * `orderedLists`: it is put into the order of the processes again.
+ * Applies a permutation of processes to plain data: replaces their names in values and in the keys of objects. Values
+ * without names stay the same objects. A list of distinct process names counts as a set, and is sorted in the order of
+ * the processes again, unless it is one of the `orderedLists`.
  */
 export function renamed(value: unknown, names: ProcessNames, path = ''): unknown {
   if (typeof value === 'string') return names.get(value) ?? value;

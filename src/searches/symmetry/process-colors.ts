@@ -6,29 +6,31 @@ import { SlotLists } from './slot-lists.ts';
 import { combinedHash } from '../../base/random.ts';
 
 /**
- * In the hash for one process, these numbers replace its own name and the name of any other interchangeable process.
+ * When data is hashed from the viewpoint of one process, `itself` replaces that process's name, and `another` replaces
+ * the name of any other interchangeable process.
  */
 const itself = 1;
 const another = 2;
 
-/** These numbers go into the hash of a record and of a Set or Map, so that the two kinds get different hashes. */
+/** These numbers go into the hash of a plain object and of a Set or Map, so that the two kinds get different hashes. */
 const hashTags = { record: 3, collection: 5 };
 
 /**
- * Computes the color of each interchangeable process in a state: a hash of how the process occurs in each slot, which
- * doesn't depend on the names of these processes. Two processes with equal colors may still differ.
+ * Computes the *color* of each interchangeable process in a state: a hash of the process's own data and of all places
+ * where the state mentions the process. A color doesn't depend on the names of these processes, so it can be used to
+ * sort them. Two processes with equal colors may still differ.
  */
 export class ProcessColors {
   readonly #stateSlots: StateSlots;
-  /** The group of each interchangeable process, by name. */
+  /** For the name of each interchangeable process, the index of the group of processes with which it can be swapped. */
   readonly #groupOf: ReadonlyMap<string, number>;
   readonly #ids: ReadonlySet<unknown>;
   readonly #groups: Exchanges['groups'];
   /** The indices of all interchangeable processes. */
   readonly #indices: Int32Array;
   /**
-   * The cached hashes. For each slot and value, it holds 1 if they are computed, followed by one hash for each
-   * interchangeable process.
+   * The cached hashes. For each slot of a state (such as a process or a channel) and each value of that slot, this
+   * holds 1 if the hashes are computed, followed by one hash for each interchangeable process.
    */
   readonly known: SlotLists;
   /**
@@ -51,7 +53,7 @@ export class ProcessColors {
     );
   }
 
-  /** The color of each process, in an array that the next call reuses. */
+  /** For each interchangeable process, a hash of how it occurs in a state. The next call reuses the array. */
   colorsOf(slots: Int32Array): Int32Array {
     const colors = this.#colors;
     const indices = this.#indices;
@@ -67,8 +69,8 @@ export class ProcessColors {
   }
 
   /**
-   * Color refinement: mixes into each color the colors of the processes that occur in the same slots, until that
-   * separates no more processes.
+   * Makes the hashes ("colors") of processes more distinctive: mixes into each the hashes of the processes that occur
+   * in the same parts of the state, until that separates no more processes. This is known as color refinement.
    */
   refined(slots: Int32Array, before: Int32Array): Int32Array {
     let colors = before;
@@ -97,7 +99,7 @@ export class ProcessColors {
     return colors;
   }
 
-  /** The number of different colors in each group, added up. */
+  /** The number of different hashes in each group of interchangeable processes, added up over the groups. */
   #countOf(colors: Int32Array): number {
     let count = 0;
     for (const group of this.#groups) {
@@ -110,7 +112,10 @@ export class ProcessColors {
     return count;
   }
 
-  /** The position in `known.lists[slot]` of the first hash for a value. The hashes are computed if the value is new. */
+  /**
+   * The position in the cache `known.lists[slot]` at which the hashes for a value begin, one for each interchangeable
+   * process. They are computed if the value is new.
+   */
   #startOf(slot: number, value: number): number {
     const start = value * (this.#indices.length + 1) + 1;
     const marks = this.known.lists[slot]!;
@@ -127,8 +132,9 @@ export class ProcessColors {
   }
 
   /**
-   * Passes the hashes of each part of a slot's value to `add`, such as its local state and each message. Parts are
-   * hashed separately because many values share them.
+   * Hashes the value of a slot of a state (such as a process or a channel) piece by piece, and passes the hashes of
+   * each piece to `add`. A piece is a local state or a message, for example. Pieces are hashed separately because many
+   * values share them.
    */
   #compute(slot: number, value: number, add: (part: Int32Array) => void): void {
     const { processes, monitors, channels, inboxes, environmentSlot } = this.#stateSlots;
@@ -153,7 +159,8 @@ export class ProcessColors {
       }
       return;
     }
-    // Fault budgets are left out: processes that differ only in these are separated by trying every order.
+    // The counts of faults aren't hashed. If processes differ only in these counts, `CanonicalOrder` tries every order
+    // of them.
     if (slot === environmentSlot) return;
     const index = monitors.findIndex((_, at) => this.#stateSlots.monitorSlot(at) === slot);
     add(this.#hashAll([`monitor ${index}`, dataOf(monitors[index]!.state(value))]));
@@ -202,7 +209,8 @@ export class ProcessColors {
     if (typeof data !== 'object' || data === null) return hashText(String(data));
     let hash = 0;
     if (Array.isArray(data)) {
-      // A list of processes can be a set, and then its order depends on their names.
+      // A list of process names may stand for a set. Its order then depends on the names, so the hash must ignore the
+      // order.
       const isSet = data.every((one) => this.#ids.has(one));
       for (const part of data) {
         hash = isSet

@@ -13,19 +13,28 @@ import type { MessageAt } from '../../engine/system/obsolete-messages.ts';
 import type { ChannelSlot, StateSlots } from '../../engine/system/state-slots.ts';
 
 /**
- * A transposition of two interchangeable processes. It maps each state, and each part of one, to its *image*, in which
- * the two processes have swapped places and names. Every permutation of processes is a sequence of exchanges.
+ * A swap of two interchangeable processes. It maps each state, and each part of one, to its *image*, in which the two
+ * processes have swapped places and names. Every permutation of processes is a sequence of such swaps.
  *
- * Cost: one table read per slot. Each image of a value is computed once.
+ * Cost: one table read per slot of a state (such as a process or a channel). Each image of a value is computed once.
  */
 export class Exchange {
   readonly permutation: ProcessPermutation;
   readonly #stateSlots: StateSlots;
-  /** For each slot, the slot to which the exchange moves its value. */
+  /**
+   * For each slot of a state (such as a process or a channel), the slot to which swapping the two processes moves its
+   * value.
+   */
   #targets = new Int32Array(0);
-  /** For each slot and value, the value after the exchange plus one, or 0 if it isn't computed yet. */
+  /**
+   * A cache: for each slot of a state (such as a process or a channel) and each value of that slot, the value after
+   * swapping the two processes plus one, or 0 if it isn't computed yet.
+   */
   readonly images: SlotLists;
-  /** Called when `images` has grown to cover more slots, so that the kernel can be given the new addresses. */
+  /**
+   * Called when states have gained parts, such as a new channel, and the cache `images` has grown for them. The cache
+   * has then moved in memory, so the WebAssembly code that reads it needs the new address.
+   */
   onMoreSlots: (() => void) | undefined;
   /** A scratch buffer in which `apply` builds the permuted state. */
   #image = new Int32Array(0);
@@ -82,15 +91,17 @@ export class Exchange {
   }
 
   /**
-   * The value that a slot's value becomes under the exchange. If the exchange moves the slot, the result is a value of
-   * the target slot.
+   * What the value of a slot of a state (such as a process or a channel) becomes when the two processes are swapped. If
+   * the swap moves the value to another slot, the result is numbered as a value of that slot.
    */
   value(slot: number, value: number): number {
     this.#targetsOf(slot + 1);
     return this.#valueIn(slot, value);
   }
 
-  /** Like {@link value}, but the caller must have made sure that `#targets` covers the slot. */
+  /**
+   * Like {@link value}, but faster: the caller must have made sure that `#targets` has an entry at the index `slot`.
+   */
   #valueIn(slot: number, value: number): number {
     const images = this.images.lists[slot]!;
     const known = value < images.length ? images[value]! : 0;
@@ -104,8 +115,8 @@ export class Exchange {
   }
 
   /**
-   * Permutes a local state of the process at the index `process`. The result is a local state of that process's
-   * counterpart.
+   * Swaps the two processes in a local state of the process at the index `process`. If that process is one of the two,
+   * the result is a local state of the other one.
    */
   local(process: number, local: number): number {
     this.#locals[process] ??= [];
@@ -144,15 +155,16 @@ export class Exchange {
   }
 
   /**
-   * Renames the processes in the data of a local state. The answers of its actors come from the declaration of `owner`,
-   * and need not be the renamed answers of the original.
+   * Renames the processes in the data of a local state. The possible results of the state's actors are taken from the
+   * declaration of `owner`, so they need not be the original's results with the processes renamed.
    */
   #renamedIn(
     owner: Pick<ProcessDeclaration, 'chart'> & DeclaredEnvironment,
     state: LocalState,
   ): LocalState {
     const image = withData(owner.chart, state, (data) => this.#renamed(data), owner);
-    // Renaming only keeps objects or makes new ones, so the result can be rebuilt exactly if the original can.
+    // Renaming keeps each object or makes a new one. So if the original state can be rebuilt exactly from its data, the
+    // renamed state can, too.
     image.isRebuildable = state.isRebuildable;
     return image;
   }
@@ -186,11 +198,14 @@ export class Exchange {
     const { event, from, to } = messageTable.message(message);
     const sent = { ...this.#renamed(event), to: processes[places[to]!]!.declaration.id };
     const image = messageTable.number(places[from]!, sent);
-    // An item encodes a message and its remaining delay. Only the message changes.
+    // `item` is one number that encodes a message and its remaining delay. Only the message changes.
     return item - messageTable.itemOf(message) + messageTable.itemOf(image);
   }
 
-  /** For each slot, the slot to which the exchange moves its value. The array covers at least `slotCount` slots. */
+  /**
+   * For each slot of a state (such as a process or a channel), the slot to which swapping the two processes moves its
+   * value. The array has at least `slotCount` entries.
+   */
   #targetsOf(slotCount: number): Int32Array {
     if (slotCount > this.#targets.length) this.#addSlots(slotCount);
     return this.#targets;
@@ -256,7 +271,7 @@ export class Exchange {
     const { counters, workCounters } = faults;
     const { counts, spent, partition, down } = faults.record(value);
     return faults.numberOf({
-      // Each process's counter takes the count of the process that moved into its place.
+      // Each process takes over the count of faults from the process that moved into its place.
       counts: counters.map(({ use, process }) => {
         const before = process === undefined ? undefined : this.permutation.places.indexOf(process);
         return counts[counters.findIndex((one) => one.use === use && one.process === before)] ?? 0;
@@ -297,19 +312,22 @@ export class Exchange {
   }
 }
 
-/** The groups of interchangeable processes of a system, and the exchanges within them. */
+/** The groups of interchangeable processes of a system, and the swaps of two processes within a group. */
 export class Exchanges {
   /** The indices of the processes of each group, ascending. */
   readonly groups: readonly (readonly number[])[];
   readonly #stateSlots: StateSlots;
   readonly #known: readonly (Exchange | undefined)[][];
-  /** For each slot, how many of its values {@link complete} has permuted with all exchanges. */
+  /**
+   * For each slot of a state (such as a process or a channel), how many of its values {@link complete} has permuted
+   * with all swaps of two processes.
+   */
   readonly #completeCounts: number[] = [];
   /** How many channels the system had when {@link addChannels} last added their permuted counterparts. */
   #channelCount = 0;
   /**
-   * Rises whenever an exchange's table of permuted values grows to more slots, which invalidates the kernel's
-   * addresses.
+   * Rises whenever the cache of a swap has grown because states have gained parts, such as a new channel. The addresses
+   * that the WebAssembly code has for these caches are then outdated.
    */
   changeCount = 0;
 
@@ -344,7 +362,7 @@ export class Exchanges {
     return this.groups.reduce((product, { length }) => product * factorial(length), 1);
   }
 
-  /** The exchange of two processes of one group, given by their indices. */
+  /** The swap of two interchangeable processes, given by their indices. */
   between(one: number, other: number): Exchange {
     const low = Math.min(one, other);
     const high = Math.max(one, other);
@@ -361,7 +379,7 @@ export class Exchanges {
     return exchange;
   }
 
-  /** The exchange of two processes, if it has been used. The lower index comes first. */
+  /** The swap of two processes, if {@link between} has made it already. The lower index comes first. */
   known(low: number, high: number): Exchange | undefined {
     return this.#known[low]![high];
   }
@@ -382,7 +400,10 @@ export class Exchanges {
     this.#channelCount = channels.length;
   }
 
-  /** Permutes all known values of all slots, so that no exchange has to add a value later. */
+  /**
+   * Applies every swap of two processes to all known local states, channels and other parts of states, so that no later
+   * swap produces a new value.
+   */
   complete(): void {
     const { tables } = this.#stateSlots;
     const exchanges = this.groups.flatMap((group) =>
@@ -406,7 +427,10 @@ export class Exchanges {
     }
   }
 
-  /** The exchanges of processes that are adjacent in their group. Every permutation is a sequence of these. */
+  /**
+   * The swaps of two processes that are adjacent in their group of interchangeable processes. Every permutation is a
+   * sequence of these swaps.
+   */
   get ofNeighbors(): readonly Exchange[] {
     return this.groups.flatMap((group) =>
       group.slice(1).map((process, at) => this.between(group[at]!, process)),

@@ -25,8 +25,8 @@ import { differentStart } from './asymmetry-errors.ts';
 import { initialStates, slotKey, slotsNow, successorsOf } from '../../engine/system/steps.ts';
 
 /**
- * Returns a function that reduces a system by symmetry. After a restart, the new system inherits the lists in which the
- * order of processes has turned out to matter.
+ * Returns a function that adds symmetry reduction to a `System`. If the search starts again, the next call remembers
+ * the lists of process names whose order has turned out to matter.
  */
 export function symmetryReduction(): (system: System) => CanonicalForm {
   let last: Representatives | undefined;
@@ -38,18 +38,19 @@ export function symmetryReduction(): (system: System) => CanonicalForm {
 
 /**
  * A system that merges states that differ only by a permutation of symmetric processes. A search stores one
- * representative of each class: see {@link CanonicalOrder}.
+ * representative of each set of such states: see {@link CanonicalOrder}.
  *
  * The user declares that processes are interchangeable, and this is verified: see {@link Interchangeability}.
  * Properties may single out a process: see {@link ImageSearch}.
  *
- * Cost: a few table reads per generated state, process and slot.
+ * Cost: a few table reads for each generated state, process and slot of a state (such as a process or a channel).
  * Source: Ip & Dill, "Better Verification through Symmetry", 1996.
  */
 class Representatives implements CanonicalForm {
   /**
-   * The packing of the stored states into words. The system's own layout can change during a check, to fit permuted
-   * states that are never stored. This layout adopts that change when the system next computes something.
+   * How the stored states are packed into 32-bit words. The system's own layout can change during a check, to fit
+   * permuted states that are never stored. This field adopts that change when the system next computes a step that it
+   * hasn't cached.
    */
   layout: Layout;
   readonly #system: System;
@@ -63,9 +64,9 @@ class Representatives implements CanonicalForm {
   #verified = -1;
 
   /**
-   * @param orderedLists - The lists in which the order of processes matters, as found by earlier searches.
-   * @throws FaultlineError `FL404` if no processes are interchangeable, or if only some of them can be affected
-   * by a fault.
+   * @param orderedLists - The paths of the lists of process names whose order matters, as found by earlier searches.
+   * @throws FaultlineError `FL404` if no processes are interchangeable, or if only some of them can be affected by a
+   *   fault.
    */
   constructor(system: System, orderedLists?: ReadonlySet<string>) {
     const { stateSlots } = system;
@@ -114,7 +115,10 @@ class Representatives implements CanonicalForm {
     return this.#system.isComputed(missing);
   }
 
-  /** Computes the permuted counterpart of every known value, so that the layout has room for them. */
+  /**
+   * Permutes every known local state, channel and monitor state in advance, so that the packed form of a state has
+   * enough bits for the results.
+   */
   settle(): void {
     this.#exchanges.complete();
     this.#adoptLayout();
@@ -125,7 +129,7 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Writes the representative of each initial state to `sink`.
+   * Writes each initial state to `sink`, with its interchangeable processes in canonical order.
    *
    * @throws FaultlineError `FL404` if interchangeable processes start differently.
    */
@@ -146,7 +150,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Writes the successors of a state to `sink`. {@link represent} later replaces them by their representatives.
+   * Writes the successors of a state to `sink`. {@link represent} later puts the interchangeable processes of each
+   * successor into canonical order.
    *
    * @throws FaultlineError `FL404` for a step that interchangeable processes don't take in the same way.
    */
@@ -162,18 +167,19 @@ class Representatives implements CanonicalForm {
       this.#charts.verify();
       this.#verified = system.computed;
     }
-    // Only an expansion that has computed something new may make this class adopt the system's new layout.
+    // Stored states may only switch to the system's new way of packing states during an expansion that has computed
+    // something new. The successors are then discarded.
     isValid &&= system.computed === computed || this.isTableNow;
-    // This tries the representatives without writing them, so that `represent` never meets a value that the layout has
-    // no room for.
+    // A dry run of putting the successors into canonical order. It ensures that `represent` never meets a value for
+    // which the packed form of a state has too few bits.
     if (isValid && this.#arrangeAll(sink, count, false)) return;
     sink.count = count;
     this.#adoptLayout();
   }
 
   /**
-   * Expands a stored state while the system uses a different layout than the store. Returns whether all successors fit
-   * into the store's layout.
+   * Computes the successors of a stored state while the system packs states into words differently than the store does.
+   * Returns whether all successors fit into the store's packing.
    */
   #expandRepacked(words: Int32Array, offset: number, sink: Successors): boolean {
     const steps = this.#steps;
@@ -196,7 +202,10 @@ class Representatives implements CanonicalForm {
     return this.#system.bytes;
   }
 
-  /** Whether the stored states use the system's current layout, so that its tables can expand them directly. */
+  /**
+   * Whether the stored states are packed in the way that the system currently uses, so that its tables can compute
+   * their successors without repacking.
+   */
   get isTableNow(): boolean {
     return this.layout === this.#system.layout;
   }
@@ -206,15 +215,16 @@ class Representatives implements CanonicalForm {
     this.layout = this.#system.layout;
   }
 
-  /** Replaces the successors from `first` on by their representatives. */
+  /** Puts the interchangeable processes of each successor into canonical order, from the index `first` on. */
   represent(sink: Successors, first: number): void {
     if (!this.#arrangeAll(sink, first, true)) this.#adoptLayout();
   }
 
   /**
-   * Finds the representatives of the successors from the index `first` on. Returns whether all fit into the layout.
+   * Computes the canonical order of processes for the successors from the index `first` on. Returns whether all results
+   * fit into the packed form of a state.
    *
-   * @param writes - Whether to replace the successors by their representatives.
+   * @param writes - Whether to replace the successors by the results.
    */
   #arrangeAll(sink: Successors, first: number, writes: boolean): boolean {
     const { layout } = this;
@@ -242,7 +252,7 @@ class Representatives implements CanonicalForm {
   /**
    * The representative of a state: a copy with its interchangeable processes in canonical order.
    *
-   * @param taken - Receives the exchanges that lead from the state to its representative.
+   * @param taken - Receives the swaps of two processes that lead from the state to its representative.
    */
   arrange(slots: Int32Array, taken?: Exchange[]): Int32Array {
     this.#exchanges.addChannels();
@@ -288,7 +298,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Makes the test of the constraint for representatives. All permutations of a state must give the same result.
+   * Makes the test of the spec's `constraint` for a stored state, which stands for all its permutations. These must all
+   * give the same result.
    *
    * @throws FaultlineError `FL404`, from the test, if they don't.
    */
@@ -312,8 +323,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * The exchanges that permute a path so that `check` finds its last state or step. `check` must come from
-   * {@link everywhere}.
+   * The swaps of processes after which the last state or step of a path is one that `check` looks for, such as a
+   * violation. `check` must come from {@link everywhere}.
    */
   #exchangesFor(check: Check, path: readonly Int32Array[]): readonly Exchange[] | undefined {
     const states = path.slice(check.kind === 'step' ? -2 : -1);
@@ -321,7 +332,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Turns a path of representatives into a real path of the system, permuted so that it ends in the finding.
+   * Turns a path of stored states, each with its processes in canonical order, into a path that the system can really
+   * take. The result is permuted so that it ends in the violation or witness that was found.
    *
    * Cost: one expansion for each step.
    */
@@ -338,8 +350,8 @@ class Representatives implements CanonicalForm {
       return states.filter((slots) => sameSlots(this.arrange(slots), wanted));
     };
     for (const state of path) way.push(nextLike(state)[0]!);
-    // Any real path to the last stored state will do. But the finding may depend on the step after it, so each such
-    // step is tried.
+    // Any real path to the last stored state will do. But the violation or witness may depend on the step after that
+    // state, so each matching step is tried.
     const ways = last === undefined ? [way] : nextLike(last).map((end) => [...way, end]);
     const end = last ?? path.at(-1)!;
     for (const found of ways) {
@@ -353,17 +365,17 @@ class Representatives implements CanonicalForm {
     return [];
   }
 
-  /** The exchanges that turn the state `from` into `to`. Both must have the same representative. */
+  /** The swaps of processes that turn the state `from` into `to`. The two states must be permutations of each other. */
   #exchangesBetween(from: Int32Array, to: Int32Array): readonly Exchange[] {
     const there: Exchange[] = [];
     const back: Exchange[] = [];
     this.arrange(from, there);
     this.arrange(to, back);
-    // Each exchange is its own inverse, so the reversed list leads from the representative back to `to`.
+    // Each swap is its own inverse, so the reversed list leads from the canonical order back to `to`.
     return [...there, ...back.toReversed()];
   }
 
-  /** The state after some exchanges. */
+  /** The state after some swaps of two processes. */
   #imageOf(slots: Int32Array, exchanges: readonly Exchange[]): Int32Array {
     this.#exchanges.addChannels();
     return exchanges.reduce((state, exchange) => exchange.of(state), slots);
@@ -394,7 +406,10 @@ class Representatives implements CanonicalForm {
     return true;
   }
 
-  /** The slots of a state, in an array that the next call for the same side of a step reuses. */
+  /**
+   * Unpacks a state into an array that later calls reuse. There is one array for the state before a step (`side` 0),
+   * and one for the state after it.
+   */
   #read(words: Int32Array, offset: number, side: 0 | 1): Int32Array {
     const { layout } = this;
     if (this.#slots[side].length !== layout.slotCount) {
@@ -405,11 +420,15 @@ class Representatives implements CanonicalForm {
   }
 }
 
-/** The work for each process: to sort one state, and to permute one entry of a table. See `workOf` for the unit. */
+/**
+ * The work, in about microseconds for each process, to put one state into canonical order, and to permute one cached
+ * step.
+ */
 const workPer = { state: 0.12, tableEntry: 3 };
 
 /**
- * The work that the reduction adds to a search that has generated some states, and has filled the tables of a system.
+ * The work that symmetry reduction adds to a search, given how many states the search has generated and how many steps
+ * the system has cached.
  */
 export function workOfSymmetry({ stateSlots, computed }: System, generated: number): number {
   return stateSlots.processes.length * (generated * workPer.state + computed * workPer.tableEntry);

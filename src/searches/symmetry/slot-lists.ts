@@ -4,40 +4,52 @@ import type { KernelMemory } from '../../engine/explore/kernel/memory.ts';
 const noList = new Int32Array(0);
 
 /**
- * A table in WebAssembly memory, which the kernel can read. For each slot, it has a fixed number of integers for each
- * value of that slot. All are 0 at first.
+ * A table in WebAssembly memory, so that the search's WebAssembly code can read it. A state is a list of slots, such as
+ * processes and channels, each with a numbered value. The table has a fixed number of integers for each slot and value.
+ * All are 0 at first.
  */
 export class SlotLists {
-  /** For each slot, the integers of all its values. An array is replaced when it grows. */
+  /**
+   * For each slot of a state (such as a process or a channel), the table's integers for all values of that slot. An
+   * array is replaced when it grows.
+   */
   readonly lists: Int32Array[] = [];
   /**
-   * For each slot, the address and the length of its list, as the kernel reads them. It is replaced when slots are
-   * added.
+   * For each entry of `lists`, its address and its length, in the form that the WebAssembly code reads. This array is
+   * replaced when `lists` gets longer.
    */
   directory: Int32Array;
   readonly #memory: KernelMemory;
   readonly #width: number;
 
-  /** @param width - The number of integers for each value. */
+  /**
+   * @param width - How many integers the table stores for each value that a part of a state, such as a process, can
+   *   have.
+   */
   constructor(memory: KernelMemory, width: number) {
     this.#memory = memory;
     this.#width = width;
     this.directory = memory.allocate(0);
   }
 
-  /** Adds an empty list for each new slot, until there are `slotCount` lists. */
+  /** Appends empty arrays to `lists`, until there is one for each of the `slotCount` parts of a state. */
   addSlots(slotCount: number): void {
     if (slotCount <= this.lists.length) return;
     this.directory = this.#longer(this.directory, (slotCount * LIST_BYTES) / 4);
     while (this.lists.length < slotCount) this.lists.push(noList);
   }
 
-  /** Tells the kernel that an exchange moves the values of `slot` to the slot `target`. */
+  /**
+   * Tells the WebAssembly code that swapping two processes moves the value at the position `slot` of a state to the
+   * position `target`.
+   */
   setTarget(slot: number, target: number): void {
     this.directory[(slot * LIST_BYTES + LIST_TARGET) / 4] = target;
   }
 
-  /** The list of a slot, grown if necessary so that it has the integers for `value`. */
+  /**
+   * The table's array for the position `slot` of a state, grown if necessary so that it has the integers for `value`.
+   */
   withRoom(slot: number, value: number): Int32Array {
     const list = this.lists[slot]!;
     if (value * this.#width < list.length) return list;

@@ -4,10 +4,10 @@
  *
  * Proves: that no run, of any length and with steps at any whole millisecond, violates a property. That includes
  * deadlocks and liveness, but not `refines`, `alwaysReachable` or a formula with `next`. If the model has budgets for
- * work, it covers the runs within them.
+ * stimuli or timers, it covers the runs within them.
  * Rests on: the rewritten copy of each function doing what its original does, and on no time or counter reaching 10¹⁴.
- * Widening a zone only adds states, so it can't hide a violation. Code that zones can't follow, or a user's bound that
- * cuts off a run, rules out a proof. A counterexample only counts once it is replayed without zones.
+ * Widening a zone only adds states, so it can't hide a violation. Code that zones can't represent, or a user's bound
+ * that cuts off a run, rules out a proof. A counterexample only counts once it is replayed without zones.
  */
 import { zoneCoverage } from './coverage.ts';
 import { finish } from '../../engine/explore/pausable.ts';
@@ -56,7 +56,7 @@ interface ZoneSearchOptions {
   readonly isHeldBack: boolean;
   /**
    * Whether to run even if zones can't decide the model, only to collect the durations with which the code compares
-   * times. Aging needs these thresholds.
+   * times, such as the 15 s of a lease. Aging needs these thresholds.
    */
   readonly learns: boolean;
   /**
@@ -70,25 +70,31 @@ interface ZoneSearchOptions {
   readonly resultsFrom: (ledger: Ledger) => readonly PropertyResult[];
 }
 
-/** From this number of zones on, the search reports the fact `many zones`. */
+/**
+ * From this number of zones on, the search reports the fact `many zones` to the policy that divides the work among the
+ * searches.
+ */
 const manyZones = 10_000;
 /** The limit on the memory of zones. They are objects, and Node's heap is smaller than the computer's memory. */
 const heapBytesMax = 2 ** 29;
 /** If zones can't decide a model, they run for this much work (about microseconds) to collect thresholds for aging. */
 const thresholdWork = 200_000;
 /**
- * A violation that only a widened zone shows is reported as a suspicion if the code compares a counter with at least
- * this constant. The climb reaches lower values with real runs.
+ * If only a widened zone violates a property, the real violation may need a counter to reach a high value. That is
+ * reported as a suspicion if the code compares a counter with at least this constant. The climb reaches lower values
+ * with real runs.
  */
 const ceilingMin = 16;
 /**
  * A violation in a widened zone may be a bug that no other search finds, so the search asks for more work while it
- * stays below these limits. Many constants mean that a counter is compared with a growing ordinary number, which no
- * zone can follow.
+ * stays below these limits. `constantsMax` limits the constants with which code compares counters. Many of them mean
+ * that a counter is compared with an ordinary number that keeps growing, so the search wouldn't end.
  */
 const suspicion = { constantsMax: 12, discreteStatesMax: 5000, workMax: 6_000_000 };
 
-/** The search over zones. At the caller's limit on states or memory, it withdraws, and the other searches decide. */
+/**
+ * The search over zones. If it reaches the caller's limit on states or memory, it stops, and the other searches decide.
+ */
 export class ZoneSearch implements SlicedSearch {
   readonly localSteps = 0;
   readonly #model: Model;
@@ -284,7 +290,7 @@ export class ZoneSearch implements SlicedSearch {
     };
   }
 
-  /** Whether a budget for work has cut off a run. */
+  /** Whether the budget of a stimulus or a timer has cut off a run. */
   get #isCutOff(): boolean {
     return (this.#run.proof ?? this.#run).graph.effectsOverBudget.length > 0;
   }
@@ -301,8 +307,9 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   /**
-   * Collects what the audit of the spec needs. The audit reads real data, so this replays the random walks and a run to
-   * each of `ZoneRun.coverageNodes`. After an interrupt, it skips the long runs.
+   * Collects the concrete data that the tests for mistakes in the spec need, such as the test for misspelled names.
+   * Zones have no concrete data, so this replays the random walks and a run to each of `ZoneRun.coverageNodes`. If the
+   * check was interrupted, it skips the long runs.
    */
   #audit(
     properties: SearchOutcome['properties'],
@@ -357,8 +364,8 @@ function hindranceOf(run: ZoneRun): Hindrance | undefined {
   const { steps, proof, obstacle = [...run.unfollowed.values()][0] } = run;
   if (obstacle?.message.startsWith(needsFixedName) === true) return { kind: 'name' };
   if (obstacle !== undefined && !(obstacle instanceof UnboundedGrowth))
-    // An unsupported expression gets the advice to use only comparisons. That doesn't help with the limit of a loop,
-    // which is a comparison already.
+    // For the kind `expression`, the report advises using only comparisons on times and counters. That doesn't help
+    // with a loop such as `i < version`, whose test is a comparison already.
     return obstacle instanceof Unsupported && /^`(?!.* loops up to )/.test(obstacle.why)
       ? { kind: 'expression' }
       : undefined;

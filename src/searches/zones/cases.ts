@@ -1,5 +1,6 @@
 /**
- * Runs a function on symbols once for each way through its comparisons, and keeps the results in a decision tree.
+ * Runs a function on placeholders for unknown times and counters, once for each combination of answers to its
+ * comparisons, and keeps the results in a decision tree.
  *
  * Source: King, "Symbolic execution and program testing", 1976.
  */
@@ -10,19 +11,22 @@ import { constrained, type Zone } from './zone.ts';
 export interface ZoneVariable {
   readonly kind: 'time' | 'counter';
   /**
-   * The name of the field that stores the variable, such as `api.resourceVersion`. Empty for zero, clocks and
-   * deadlines.
+   * The name of the field that stores the variable, such as `api.resourceVersion`. Empty for the constant zero, for
+   * clocks and for deadlines.
    */
   readonly field: string;
   readonly symbol: number;
   /**
-   * Set if the variable stands for a rounded time: the symbol in this field, rounded down to a multiple of 1000 ms. No
-   * zone contains such a variable.
+   * Set if the variable stands for a time that was rounded down to a multiple of 1000 ms. This is then the placeholder
+   * for the unknown time before rounding. Zones have no bounds for such a variable.
    */
   readonly rounds?: number | undefined;
 }
 
-/** The place that a message about unsupported code names: an expression in a user's function, or a whole step. */
+/**
+ * Where the user's code has done something that zones can't represent, for the error message: an expression in a
+ * function, or a whole step.
+ */
 export interface CodeSite {
   readonly text: string;
   readonly code?: object;
@@ -35,7 +39,10 @@ export class Unsupported extends Error {
   readonly variables: readonly ZoneVariable[];
   readonly #site: CodeSite | undefined;
 
-  /** @param does - What the code does, such as "computes with a time". Without a `site`, it needs its own subject. */
+  /**
+   * @param does - What the code does, such as "computes with a time". The report puts the expression from `site` in
+   *   front of these words. Without a `site`, pass a whole clause, such as "a property may throw an error".
+   */
   constructor(does: string, site?: CodeSite, variables: readonly ZoneVariable[] = []) {
     super(does);
     this.#site = site;
@@ -60,7 +67,7 @@ interface Test {
   readonly most: number;
 }
 
-/** A comparison `plus - minus <= most`, with the answer that the code was given. */
+/** A comparison `plus - minus <= most` of unknown times or counters, with the answer that the user's code was given. */
 export interface AnsweredTest extends Test {
   readonly isTrue: boolean;
 }
@@ -75,7 +82,10 @@ function isGuessed({ plus, minus }: Pick<Test, 'plus' | 'minus'>): boolean {
   return plus.rounds !== undefined || minus.rounds !== undefined;
 }
 
-/** The answer to a comparison, if it follows from a guessed answer about the same two variables. */
+/**
+ * The answer to a comparison, if it follows from an answer that was guessed earlier for the same two variables. For
+ * example, `a - b <= 0` implies `a - b <= 1000`.
+ */
 function impliedAnswer(
   guesses: readonly AnsweredTest[],
   { plus, minus, most }: Test,
@@ -88,26 +98,40 @@ function impliedAnswer(
   )?.isTrue;
 }
 
-/** The most comparisons and cases that one call on symbols may have. The search can't pause during a call. */
+/**
+ * The most comparisons of unknown times and counters that one call of the user's code may make, and the most branches
+ * that it may have. The limit is needed because the search can't pause during a call.
+ */
 const decisionsMax = 1000;
 
-/** Answers the comparisons of symbols while the user's code runs, and records the answers as a path condition. */
+/**
+ * Answers each comparison of unknown times or counters while the user's code runs, and keeps the list of these answers.
+ */
 export class Decider {
-  /** The part of the zone that agrees with all answers that the running call has been given. */
+  /** The part of the zone that agrees with the answers that the running code has been given to its comparisons. */
   zone: Zone = [];
   variables: readonly ZoneVariable[] = [];
   readonly path: AnsweredTest[] = [];
-  /** The guessed answers to comparisons of rounded times. They may be wrong for some or all points of the zone. */
+  /**
+   * The answers that were guessed for comparisons of times in whole seconds, because a zone doesn't know where a second
+   * begins. They may be wrong for some or all values in the zone.
+   */
   guesses = noGuesses;
   refusal: Unsupported | undefined;
   /**
    * The absolute values of the constants with which code has compared times and counters, such as 15000 for a lease.
    */
   readonly thresholds = { time: new Set<number>(), counter: new Set<number>() };
-  /** How many calls on symbols and how many comparisons there have been. They go into the estimate of the work. */
+  /**
+   * How often code has been run on unknown times and counters, and how many comparisons it has made. Both go into the
+   * estimate of the work.
+   */
   readonly counts = { calls: 0, decisions: 0 };
 
-  /** Whether `plus - minus <= most`. True if both answers are possible: a later call takes the other branch. */
+  /**
+   * Whether `plus - minus <= most`. True if the zone allows both answers: the code is then run again later, with the
+   * answer false.
+   */
   decide(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
     if (isGuessed({ plus, minus })) return this.#guess({ plus, minus, most });
     const i = this.variables.indexOf(plus);
@@ -153,20 +177,26 @@ type Tree<Value> = Leaf<Value> | Fork<Value>;
 export interface Case<Value> extends Leaf<Value> {
   readonly zone: Zone;
   /**
-   * The guessed answers about rounded times on which this result depends. If there are any, the result is only
-   * possible, and other cases cover the same points.
+   * The answers on which this result depends, and which were guessed because they depend on where a second begins. If
+   * there are any, the result is only possible, and other results apply to the same part of the zone.
    */
   readonly guesses: readonly AnsweredTest[];
 }
 
-/** The state of a walk down a decision tree: the cases found so far, and the guessed answers on the current branch. */
+/**
+ * What is collected on the way down a function's tree of comparisons: the results found so far, and the answers on the
+ * current branch that were guessed because they depend on where a second begins.
+ */
 interface Split<Value> {
   readonly variables: readonly ZoneVariable[];
   readonly found: Case<Value>[];
   readonly guesses: readonly AnsweredTest[];
 }
 
-/** The results of a function on symbols. A branch is computed when a zone first reaches it. */
+/**
+ * The results of a function that computes with unknown times and counters, as a tree with a branch for each answer to
+ * its comparisons. A branch is computed when a zone first reaches it.
+ */
 export class Cases<Value> {
   readonly #decider: Decider;
   readonly #compute: () => Value;
@@ -177,14 +207,16 @@ export class Cases<Value> {
     this.#compute = compute;
   }
 
-  /** The function's result if it compares no symbols. Undefined if it does, or if it hasn't run yet. */
+  /**
+   * The function's result if it compares no unknown times or counters. Undefined if it does, or if it hasn't run yet.
+   */
   get constant(): Value | undefined {
     return this.#root !== undefined && 'value' in this.#root ? this.#root.value : undefined;
   }
 
   /**
-   * Splits a zone into parts in which the function has one result each. Cases without guessed answers come first,
-   * because they lead to real runs.
+   * Splits a zone into parts in which the function has one result each. Results that don't depend on a guess about
+   * where a second begins come first, because they lead to real runs.
    */
   split(zone: Zone, variables: readonly ZoneVariable[]): readonly Case<Value>[] {
     if (this.#root === undefined) this.#learnIn(zone, variables, noGuesses);
@@ -239,7 +271,8 @@ export class Cases<Value> {
   }
 
   /**
-   * The function's result when another call on symbols needs it. The outer call branches wherever this function does.
+   * The function's result, for use inside another function that is running on unknown times and counters. Each
+   * comparison of this function also becomes a branch of the outer function.
    */
   value(): Value {
     const start = this.#decider.path.length;
@@ -255,7 +288,7 @@ export class Cases<Value> {
   /**
    * Runs the function, and adds the branch that it takes to the decision tree.
    *
-   * @param start - How many decisions at the start of the decider's path belong to outer calls.
+   * @param start - How many of the first comparisons in `Decider.path` were made by the functions that call this one.
    */
   #learn(start: number): Leaf<Value> {
     const { path } = this.#decider;

@@ -1,6 +1,7 @@
 /**
- * How time passes in a zone. Each clock that drifts is a variable, which never goes back, and stays near now. A zone
- * can't limit the rate of a clock or count its errors, so it contains more than the real runs.
+ * How time passes in a zone. Each clock that drifts is a variable, which never goes back, and stays near the true time.
+ * A zone can't limit the rate of a clock or count how often it drifts, so a zone also contains states that no real run
+ * reaches.
  */
 import { canFail } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -28,10 +29,10 @@ export interface Deadline {
 
 /** The clocks of a model as variables of zones, and the operations that let time pass in a zone. */
 export class ZoneClocks {
-  /** The first variables of each zone: zero, now, and the clocks of the `drifting` processes. */
+  /** The first variables of each zone: the constant zero, the true time, and the clocks of the `drifting` processes. */
   readonly variables: readonly ZoneVariable[];
   readonly drifting: readonly string[];
-  /** The indices of the variables that advance with time: now, and the clock of each drifting process. */
+  /** The indices of the variables that advance with time: the true time, and the clock of each drifting process. */
   readonly clocks: readonly number[];
   /** The most milliseconds by which a drifting clock can differ from the true time. */
   readonly driftMs: number;
@@ -52,7 +53,10 @@ export class ZoneClocks {
     this.start = this.#withinDrift(free)!;
   }
 
-  /** The variable that `Date.now()` reads in a process: its own clock if it may drift, and otherwise now. */
+  /**
+   * The variable that `Date.now()` reads in a process: the process's own clock if it may drift, and otherwise the true
+   * time.
+   */
   clockOf(process: string): ZoneVariable {
     return this.variables[this.#indexOf(process)]!;
   }
@@ -62,8 +66,8 @@ export class ZoneClocks {
   }
 
   /**
-   * The limits on waiting that a timer sets, given the index `end` of its deadline. A drifting clock can move by two
-   * ticks at once, so it may pass the deadline by one tick.
+   * How far time may pass while a timer is running, given the index `end` of the variable for its deadline. A drifting
+   * clock can move by two ticks at once, so it may pass the deadline by one tick.
    */
   timerDeadlines(process: string, end: number): readonly Deadline[] {
     const clock = this.#indexOf(process);
@@ -75,8 +79,8 @@ export class ZoneClocks {
   }
 
   /**
-   * The zones that are reachable from a zone by waiting. A timer or a message that is overdue after a pause lets no
-   * time pass, so those points get a zone of their own.
+   * The zones that are reachable from a zone by letting time pass. No time can pass while a timer or a message is
+   * overdue, as after a pause, so such states get a zone of their own.
    */
   after(zone: Zone, deadlines: readonly Deadline[]): readonly Zone[] {
     const n = dimensionOf(zone);
@@ -112,13 +116,13 @@ export class ZoneClocks {
     return { sources, offsets: sources.map((at) => (this.clocks.includes(at) ? ms : 0)) };
   }
 
-  /** The points from which a real run may get into a zone, by waiting or at once. */
+  /** The zones from which a real run may get into `zone` without a step, by letting some time or no time pass. */
   before(zone: Zone, deadlines: readonly Deadline[]): readonly Zone[] {
     const onClocks = (slack: number) =>
       deadlines.map((one) => (one.clock === nowIndex ? one : { ...one, slack }));
     const timely = this.#timely(zone, onClocks(0));
-    // Once a timer is due, its clock can't stand still.
-    // A wait takes at least a millisecond, or a clock would have to jump between two steps of one instant.
+    // Once a timer is due, its clock can't stand still. And if clocks drift, at least a millisecond must pass on the
+    // way into the zone, or a clock would have to jump between two steps of one instant.
     const last = timely && this.driftMs > 0 ? this.shifted(timely, -1, onClocks(-1)) : timely;
     const earlier = last && this.#timely(unbounded(last, this.clocks, 'below'), onClocks(-1));
     return [
@@ -148,7 +152,7 @@ export class ZoneClocks {
 
 /**
  * Lets time pass in a zone up to the first deadline, in the usual case that no clock drifts and nothing is overdue.
- * Only the upper bounds of now change. Cost: O(n²).
+ * Only the upper bounds of the current time change. Cost: O(n²).
  */
 function untilFirstEnd(zone: Zone, deadlines: readonly Deadline[]): Zone {
   const n = dimensionOf(zone);
@@ -162,7 +166,7 @@ function untilFirstEnd(zone: Zone, deadlines: readonly Deadline[]): Zone {
   return later;
 }
 
-/** The milliseconds from a point to its next deadline, if no clock drifts. */
+/** The milliseconds until the next deadline, given the value of each variable in `point`, if no clock drifts. */
 export function timeLeftAt(point: readonly number[], deadlines: readonly Deadline[]): number {
   const left = deadlines.map(
     ({ clock, end, slack }) => point[end]! - point[clock]! + (clock === nowIndex ? slack : 0),

@@ -12,42 +12,46 @@ import type { Model } from '../../protocol/model.ts';
 /** A place in the data of a role or a message, such as `api.resourceVersion`. All items of a list share one. */
 interface Field {
   /**
-   * The highest and the lowest ordinary number that the field has held, and how often each of them has been exceeded.
+   * The highest and the lowest concrete number that the field has held, and how often it has reached a new high
+   * (`rises`) or a new low (`falls`).
    */
   readonly records: { high: number; low: number; rises: number; falls: number };
   /** The field becomes a counter after its highest value has risen this often. */
   risesMax: number;
   isCounter: boolean;
-  /** Whether the field counts up or down: it is assigned a counter plus a constant, and not only copies of counters. */
+  /** Whether the field counts up or down, as in `version + 1`. False if it only gets unchanged copies of counters. */
   counts: boolean;
   /** The fields that are copied into this field, each with the lowest constant that is added. */
   readonly sources: Map<string, number>;
-  /** This field, and all that are linked to it by copies and comparisons. */
+  /**
+   * This field, and all fields that it is copied from, copied to or compared with, directly or through other fields.
+   */
   family: Set<Field>;
 }
 
 /**
- * A number becomes a counter after its maximum has risen `few` times. If its code can't run on symbols, it may rise
- * `many` times first, because it may turn out to be bounded.
+ * A field is treated as a counter after its maximum has risen `few` times. If the code does something with the field
+ * that zones can't represent, such as `%`, the maximum may rise `many` times first, because the field may turn out to
+ * be bounded.
  */
 const rises = { few: 3, many: 40 };
 /**
- * A number that is compared with a constant of at most this size, such as a limit on retries, probably stops there. It
- * then stays an ordinary number for longer.
+ * A field that is compared with a constant of at most this size, such as a limit on retries, probably stops at that
+ * constant. So the search waits longer before it treats the field as an unbounded counter.
  */
 const smallLimitMax = 16;
 /** A list that has grown this often probably grows forever. */
 const growthsMax = 12;
 /**
- * Each step that a budget for work allows may add this many items to a list, such as a request, its retry and its
+ * Each stimulus or timeout that a budget allows may add this many items to a list, such as a request, its retry and its
  * result.
  */
 const growthsPerWork = 3;
 
 /**
- * Chooses which numbers become counters, with a variable in the zones. Every choice is sound, and only affects the cost
- * and the precision: an ordinary number makes one discrete state for each of its values, and a counter loses its
- * relation to time.
+ * Chooses which numeric fields are treated as counters, with a variable in the zones. Every choice is sound, and only
+ * affects the cost and the precision: an ordinary number makes one discrete state for each of its values, whereas for a
+ * counter, zones forget how its value relates to the time.
  */
 export class Fields {
   /** Rises whenever the search has to start again, for example because another field has become a counter. */
@@ -56,9 +60,12 @@ export class Fields {
    * Whether {@link demote} has asked to turn counters back into ordinary numbers, and {@link reset} has yet to do it.
    */
   isResetDue = false;
-  /** Whether the order of stored times matters to `areRelated`. Liveness needs this if a time serves as a token. */
+  /**
+   * Whether {@link areRelated} is true for any two stored times, so that zones keep track of their order. Liveness
+   * needs this if a timestamp serves as a token.
+   */
   ordersTimes = false;
-  /** The total number of items in all lists and records that were noted so far. */
+  /** The total number of items in all lists and objects that were passed to {@link noteSize}. */
   itemCount = 0;
   readonly #fields = new Map<string, Field>();
   readonly #growthsMax: number;
@@ -85,17 +92,21 @@ export class Fields {
     });
   }
 
-  /** Notes an ordinary number in a field, and returns whether a counter should replace it. */
+  /**
+   * Notes a concrete number that a field holds, and returns whether the field is treated as a counter, so that a
+   * variable should replace the number.
+   */
   isCounter(name: string, value: number, isInContext: boolean): boolean {
     const field = this.#noted(name, value);
-    // Most numbers in messages are copies, or arguments such as a lifetime, so they need more rises to become counters.
+    // Most numbers in messages are copies, or arguments such as a lifetime. So their maximum has to rise more often
+    // before they are treated as counters.
     const risesMax = isInContext ? field.risesMax : rises.many;
     if (field.records.rises >= risesMax || field.records.falls >= rises.many) this.#promote(field);
     return field.isCounter;
   }
 
   /**
-   * Records the size of the list or the record in a field.
+   * Notes the number of items in the list or the object in a field.
    *
    * @throws GrowingList if that size keeps rising.
    */
@@ -126,7 +137,8 @@ export class Fields {
   }
 
   /**
-   * Records that a field is assigned a variable plus a constant. A field of a context that gets a counter becomes one.
+   * Notes that a field is assigned an unknown time or counter plus a constant. A field of a context that is assigned a
+   * counter becomes a counter itself.
    */
   noteCopy(name: string, { plus, offset }: Term, isInContext: boolean): void {
     const field = this.#field(name);
@@ -139,8 +151,9 @@ export class Fields {
   }
 
   /**
-   * Records a comparison of counters. Two compared fields become related, and a field that is compared with a small
-   * constant stays an ordinary number for longer.
+   * Notes a comparison of counters. If two fields are compared, their order matters from now on: see
+   * {@link areRelated}. If a field is compared with a small constant, as in `retries < 5`, it stays an ordinary number
+   * for longer.
    */
   noteTest({ plus, minus, offset }: Term): void {
     const limit = Math.abs(offset);
@@ -166,7 +179,10 @@ export class Fields {
     return this.#field(one.field).family === this.#field(other.field).family;
   }
 
-  /** Lets some counters, and the fields that they are copied from, stay ordinary numbers for up to `risesMax` rises. */
+  /**
+   * Makes the search treat some counters, and the fields that they are copied from, as ordinary numbers until their
+   * maximum has risen `risesMax` times.
+   */
   demote(variables: readonly ZoneVariable[], risesMax = rises.many): void {
     const names = new Set(
       variables.flatMap(({ kind, field }) => (kind === 'counter' && field !== '' ? field : [])),
@@ -185,8 +201,8 @@ export class Fields {
   }
 
   /**
-   * Carries out {@link demote}: makes all fields ordinary numbers. Those that weren't demoted soon become counters
-   * again.
+   * If {@link demote} has asked for it, turns all counters back into ordinary numbers. The fields that `demote` didn't
+   * name soon become counters again.
    */
   reset(): void {
     if (!this.isResetDue) return;
@@ -213,7 +229,8 @@ export class Fields {
   }
 
   /**
-   * Verifies that no chain of copies can move a time before `timeMin`.
+   * Verifies that no chain of assignments, such as a repeated `at = at - 1000`, can move a stored time before
+   * `timeMin`.
    *
    * Cost: that of the Bellman-Ford algorithm on the fields.
    */
@@ -239,7 +256,7 @@ export class Fields {
 /** Thrown if the model seems to have infinitely many discrete states, so that the zone search wouldn't end. */
 export class UnboundedGrowth extends Unsupported {}
 
-/** Thrown if a list or a record keeps growing. */
+/** Thrown if a list keeps growing, or an object keeps gaining keys. */
 export class GrowingList extends UnboundedGrowth {
   readonly list: string;
   readonly size: number;

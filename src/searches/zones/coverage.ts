@@ -13,7 +13,7 @@ import {
 /**
  * Measures which parts of the spec the zone search has exercised. After a proof, no run exercises the other parts.
  *
- * @param system - Any system of the model.
+ * @param system - Any `System` that was built from the model.
  */
 export function zoneCoverage(
   run: ZoneRun,
@@ -29,8 +29,8 @@ export function zoneCoverage(
     },
     isEver: (_, holds) => run.mayBeTrue(holds),
   });
-  // If a function offers a stimulus that the system hasn't met, the system mistakes its type for that of a message.
-  // Such unexercised "messages" are removed.
+  // If a `stimuli` function offers an event that no replayed run has met, `system` takes that event's type for the type
+  // of a message. Such "messages" must not be reported as unexercised.
   const stimuli = items
     .filter(({ kind }) => kind === 'stimulus')
     .map((one) => partKey({ ...one, kind: 'message' }));
@@ -47,7 +47,8 @@ function markEdges(run: ZoneRun, log: CoverageLog): void {
     if (run.steps.waits.drifting.includes(id)) log.mark({ kind: 'fault', role, name: 'drift' });
   for (const { process, action, locals } of (run.proof ?? run).graph.effects) {
     if (typeof action === 'number') continue;
-    // The local steps of a crash include the restart that would follow, which must not count as exercised yet.
+    // Computing a crash also computes the chart's restart that would follow. That restart must not count as exercised
+    // yet.
     const steps = ['deliver', 'timeout', 'stimulus', 'answer'].includes(action.kind)
       ? locals.filter((one) => one.from !== undefined && seen.size < seen.add(one).size)
       : [action.kind === 'restart' ? locals[0] : undefined];

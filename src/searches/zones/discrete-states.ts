@@ -22,19 +22,26 @@ import type { Deadline } from './clocks.ts';
 import { nowIndex } from './zone.ts';
 
 /**
- * One part of a discrete state: a process, a message, or the global part. Equal parts have the same `id` and variables.
+ * One part of a discrete state: a process, a message, or the global part (the faults and the monitors). Equal parts
+ * have the same `id` and variables.
  */
 export interface DiscretePart<Data = unknown> {
   readonly id: number;
   readonly data: Data;
   readonly variables: readonly ZoneVariable[];
-  /** The values of the part's variables after a step, in terms of the variables before that step. */
+  /** The value of each of the `variables` after a step, as a variable from before that step plus a constant. */
   readonly terms: readonly Term[];
-  /** The positions in `variables` of the deadlines of the part's running timers, or of its delivery. */
+  /**
+   * The positions in `variables` of the deadlines: for a process those of its running timers, and for a message that of
+   * its delivery.
+   */
   readonly ends: readonly number[];
 }
 
-/** A message in flight whose times and counters are symbols, or a summary of several copies: see `MessageSummaries`. */
+/**
+ * A message in flight that has placeholders for unknown times and counters, or a summary of several copies: see
+ * `MessageSummaries`.
+ */
 export interface SymbolicMessage {
   readonly template: MessageTemplate;
   readonly data: ReferenceMessage;
@@ -84,8 +91,8 @@ interface VariableLayout {
  */
 export class DiscreteState {
   /**
-   * The number of this state in its table. The root, which comes before the initial states and has no parts, has the id
-   * 0.
+   * The number of this state in its table. The id 0 belongs to an artificial, empty state that comes before the initial
+   * states.
    */
   readonly id: number;
   readonly partIds: readonly number[];
@@ -109,8 +116,8 @@ export class DiscreteState {
   }
 
   /**
-   * This state in the form of the reference interpreter. Each timer's `ticks` and each message's `due` is the symbol
-   * for a point in time, and not a duration.
+   * This state in the form that the reference interpreter takes. Each timer's `ticks` and each message's `due` is a
+   * placeholder for the unknown time of its deadline, and not a duration.
    */
   get state(): ReferenceState {
     return stateOfParts(this.parts);
@@ -118,8 +125,8 @@ export class DiscreteState {
 }
 
 /**
- * Copies a part of a state, with other values for its variables. All copies have the same fields in the same order,
- * which V8 reads twice as fast.
+ * Copies a process, a message or the global data of a state, with other values for its variables. All copies have the
+ * same fields in the same order, which V8 reads twice as fast.
  */
 export function withTerms<Part extends { readonly data: unknown }>(
   part: Part,
@@ -129,7 +136,10 @@ export function withTerms<Part extends { readonly data: unknown }>(
   return { id, data, variables, terms, ends, template, isSummary } as never;
 }
 
-/** Joins the global part, the processes and the messages into a state of the reference interpreter. */
+/**
+ * Joins the global data (faults and monitors), the processes and the messages into a state of the reference
+ * interpreter.
+ */
 export function stateOfParts({ globalPart, processes, messages }: DiscreteParts): ReferenceState {
   return {
     ...globalPart.data,
@@ -147,10 +157,13 @@ const copiesMax = 8;
 /** The most times and counters that a state may have. With more, the state probably keeps growing. */
 const variablesMax = 64;
 
-/** Roughly how many bytes one interned part of a state takes. */
+/** Roughly how many bytes one stored part of a state takes, such as a process or a message. */
 const partBytes = 1000;
 
-/** Interns the discrete states and their parts for one choice of counters. */
+/**
+ * Stores each distinct discrete state once, and likewise its processes and messages. A table is only valid as long as
+ * the same fields are treated as counters.
+ */
 export class DiscreteStateTable {
   readonly #steps: SymbolicSteps;
   readonly #templates: Templates;
@@ -158,15 +171,16 @@ export class DiscreteStateTable {
   readonly #mayHold: boolean;
   readonly #discreteStates = new IdLists();
   /**
-   * For each discrete state, the index of its layout in `#layouts`. It is 0 for the root, and until the layout is
-   * known.
+   * For each discrete state, the index of the entry in `#layouts` that says which of its variables are deadlines or
+   * belong to summaries. The index is 0 until that is known, and for the artificial state before the initial ones.
    */
   readonly #layoutNumbers = new IntList();
   readonly #layoutKeys = new IdLists();
   readonly #layouts: VariableLayout[] = [{ table: this, deadlines: [], ranges: [] }];
   readonly #parts: DiscretePart[] = [];
   /**
-   * For each copy of a message, the id of its part. 0 means that it has none yet, as the id 0 belongs to a global part.
+   * For each copy of a message in flight, its index in `#parts`. 0 means that the copy isn't stored yet: no message can
+   * have that index, because global data is always stored first.
    */
   readonly #copyIds = new IntList();
   readonly #partsByKey = new Map<string | number, DiscretePart>();
@@ -216,7 +230,7 @@ export class DiscreteStateTable {
     return all;
   }
 
-  /** Interns the discrete state that consists of these parts. The messages must be sorted by rank. */
+  /** Interns the discrete state that consists of these parts. The messages must be sorted by `template.rank`. */
   stateOf({ globalPart, processes, messages }: DiscreteParts<SymbolicMessage>): DiscreteState {
     const ids = [globalPart.id];
     for (const { id } of processes) ids.push(id);
@@ -319,7 +333,7 @@ export class DiscreteStateTable {
     const delayOf = (timer: string) => state.timers.find(({ id }) => id === timer)!.delay;
     const order = process.order.toSorted((one, other) => delayOf(one) - delayOf(other));
     const failing = order.length === 0 ? [] : failingTimers(whole, process);
-    // Heartbeats keep renewing these timers, so they stay at their full duration and need no variable.
+    // Heartbeats keep renewing the timers in `renewed`, so these stay at their full duration and need no variable.
     const renewed = failing.filter((timer) => isRenewed(model, process, timer));
     if (renewed.some((timer) => isSymbol(process.ticks[timer])))
       terms.giveUp('makes a running timer await another process');
@@ -348,7 +362,10 @@ export class DiscreteStateTable {
     ]);
   }
 
-  /** Converts a message that a step has sent into its template, with the values of its times, counters and deadline. */
+  /**
+   * Splits a message that a step has sent into its data with variables, and the values of these variables: the
+   * message's times, counters and deadline.
+   */
   message(data: ReferenceMessage): SymbolicMessage {
     const template = this.#templates.message(data);
     const { terms, isTimed } = this.#steps;
@@ -385,8 +402,8 @@ export class DiscreteStateTable {
   }
 
   /**
-   * The deadline of a timer or a message. `left` is a duration if the step has just created it, and otherwise its
-   * earlier deadline.
+   * The deadline of a timer or a message. If the step has just started the timer or sent the message, `left` is a
+   * duration. Otherwise `left` is the deadline already.
    */
   #deadline(clock: ZoneVariable, left: number): Term {
     const { terms } = this.#steps;

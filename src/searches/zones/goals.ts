@@ -1,6 +1,6 @@
 /**
- * Evaluates properties on zones. A goal is a part of a zone in which a counterexample or a witness would end. It is
- * only a hint until a real run to it is replayed.
+ * Evaluates properties on zones, to find the parts of a zone in which a counterexample or a witness would end. The code
+ * calls such a part a goal. It only counts once a real run into it has been replayed.
  */
 
 // oxlint-disable typescript/unbound-method -- The functions of a view use no `this`, and serve as keys here.
@@ -28,7 +28,10 @@ import { constrained, dimensionOf, nowIndex, zoneWithout, type Zone } from './zo
 
 /** A part of a zone in which a counterexample or a witness ends, or in which a property throws an error. */
 export interface ZoneGoal extends Pick<Case<unknown>, 'zone' | 'error'> {
-  /** The step that violates a step invariant. If a wait violates it instead, `waitMs` is the length of that wait. */
+  /**
+   * The step that violates a step invariant. If the mere passing of time violates the invariant, `waitMs` says how much
+   * time.
+   */
   readonly edge?: ZoneEdge;
   readonly waitMs?: number | undefined;
   readonly guesses?: Case<unknown>['guesses'] | undefined;
@@ -46,7 +49,8 @@ export class ZoneGoals {
    */
   readonly stuckStateIds = new Set<number>();
   /**
-   * The code sites at which calls of properties have ended. A new entry means that a property has taken a new branch.
+   * The last expression that each call of a property has evaluated. A new entry means that the code of a property has
+   * taken a new branch.
    */
   readonly lastSites = new Set<unknown>();
   readonly #steps: SymbolicSteps;
@@ -61,8 +65,8 @@ export class ZoneGoals {
   readonly #readTypes = new Set<string | undefined>();
   #readsMessageFaults = false;
   /**
-   * For each table of discrete states, a cache of the results of predicates. A key consists of the predicate, its use,
-   * and the parts of the state that it can see.
+   * For each table of discrete states, a cache of the results of predicates. A key consists of the predicate, what it
+   * is evaluated on (a state, a step or the passing of time), and the data of the state that it can see.
    */
   readonly #tableOf = memoize((_: object) => ({
     keys: new IdLists(),
@@ -70,8 +74,8 @@ export class ZoneGoals {
   }));
   readonly #predicates: Predicate[] = [];
   /**
-   * The evaluation that `#split` is running. All `Cases` call it through the one function `#answer`, which saves
-   * memory.
+   * The call of a predicate that `#split` is evaluating. All cache entries reach it through the one function `#answer`,
+   * so that they needn't each keep a closure in memory.
    */
   #question: () => boolean = () => false;
   readonly #answer = () => this.#question();
@@ -83,8 +87,8 @@ export class ZoneGoals {
   }
 
   /**
-   * The parts of a zone that violate or witness a safety property. For a step invariant, this only covers waits, and
-   * {@link violationsOn} covers the steps.
+   * The parts of a zone that violate or witness a safety property. For a step invariant, this only covers the passing
+   * of time, and {@link violationsOn} covers all other steps.
    */
   find(
     property: ZoneSafety,
@@ -176,8 +180,8 @@ export class ZoneGoals {
   }
 
   /**
-   * The parts of a zone in which waiting violates a step invariant. A wait counts as a step of one tick, and as one of
-   * a millisecond.
+   * The parts of a zone in which the mere passing of time violates a step invariant. The invariant is tested on a step
+   * of one tick, and on a step of one millisecond.
    */
   #violatingWaits(holds: Predicate, discrete: DiscreteState, zone: Zone): readonly ZoneGoal[] {
     const { waits, instrumenter, terms } = this.#steps;
@@ -207,11 +211,11 @@ export class ZoneGoals {
   }
 
   /**
-   * Splits a zone by the result of the evaluation in `#question`. Most predicates read no messages, so all discrete
-   * states with the same processes share their results.
+   * Splits a zone by the result of the predicate call in `#question`. Most predicates read no messages, so their
+   * results are cached for all discrete states that differ only in their messages.
    *
-   * @param use - What is evaluated: 0 for a state, 1 and 2 for the two lengths of waits, and 3 plus the id of its
-   * effect for a step.
+   * @param use - What the predicate is evaluated on: 0 for a state, 1 for the passing of a millisecond, 2 for the
+   *   passing of a longer tick, and `3 + effect.id` for any other step.
    */
   #split(
     predicate: Predicate,
@@ -315,8 +319,8 @@ export class ZoneGoals {
   }
 
   /**
-   * Restricts a zone to the points at which all suspended timers and held messages are due. Before that, a tick still
-   * changes the state, so the run hasn't ended.
+   * Restricts a zone to the times at which all suspended timers, and all messages that a fault holds back, are past
+   * their deadlines. Before that, a tick still changes the state, so the run hasn't ended.
    */
   #afterCountdowns({ variables }: DiscreteState, zone: Zone): Zone {
     const { length } = this.#steps.waits.variables;
@@ -327,7 +331,7 @@ export class ZoneGoals {
     );
   }
 
-  /** Whether waiting never leaves a zone. */
+  /** Whether a run stays in a zone however much time passes. */
   #lastsForever(zone: Zone): boolean {
     const n = dimensionOf(zone);
     return zone
@@ -358,8 +362,8 @@ export class ZoneGoals {
     )
       terms.giveUp('depends on the order of unordered messages');
     this.count += 1;
-    // `confirm` repeats a call with real numbers. Properties run for each discrete state, so to save time, only the
-    // 1st, 4th, 9th … call is repeated.
+    // `confirm` cross-checks the result by repeating the call with concrete times and counters. Properties run for each
+    // discrete state, so to save time, only the 1st, 4th, 9th … call is repeated.
     this.#counts.set(predicate, (this.#counts.get(predicate) ?? 0) + 1);
     if (Number.isInteger(Math.sqrt(this.#counts.get(predicate)!))) {
       const contexts = states.flatMap(({ processes, monitors }) => [
@@ -377,8 +381,8 @@ export class ZoneGoals {
   }
 
   /**
-   * Makes the view that a property gets. Instrumented code can call its functions, and they reject the same unknown
-   * names as in the other searches.
+   * Makes the view that a property gets. The property's rewritten code can call the view's functions, such as
+   * `matches`, and these reject the same unknown names as in the other searches.
    */
   #viewOf(state: ReferenceState, reader: Predicate): View {
     const { model, instrumenter, terms } = this.#steps;
@@ -455,8 +459,8 @@ const uncountedIn = memoize((model: Model) =>
 );
 
 /**
- * Throws if a property names something that the model lacks. The user's error, with its fix, comes from the replay of a
- * real run.
+ * Throws if a property names something that the model lacks, such as a role. The user never sees this error: the replay
+ * of a real run then throws a detailed one, with a fix.
  */
 function requireKnown(isKnown: boolean): void {
   if (!isKnown) throw new Error('A property asks for something that the model lacks.');
@@ -474,7 +478,10 @@ function withQueuesReversed(model: Model, state: ReferenceState): ReferenceState
   return { ...state, letters: [...queues.values()].reverse().flat() };
 }
 
-/** The state with real numbers in place of its symbols, in all data that properties see. */
+/**
+ * A copy of a state with concrete values in place of its placeholders for unknown times and counters, in all data that
+ * properties see.
+ */
 export function filledState(
   state: ReferenceState,
   fill: ReturnType<Terms['filling']>,

@@ -1,45 +1,56 @@
 /**
- * A zone doesn't know where a second begins, so some comparisons of whole seconds are guessed. This file finds real
- * times at which the guesses are right.
+ * A zone doesn't know where a second begins, so the search guesses the answers to some comparisons of times in whole
+ * seconds, such as `Math.floor(Date.now() / 1000) > expiresAt`. This file finds concrete times at which the guesses are
+ * right.
  */
 import { startTime } from '../../protocol/clock-time.ts';
 import type { AnsweredTest, ZoneVariable } from './cases.ts';
 import { startOfSecond, type Terms } from './terms.ts';
 import { nowIndex, type Update, type Zone } from './zone.ts';
 
-/** A position in a run through zones: the points of a zone at which the run takes its next step, or ends. */
+/**
+ * A stop on a path through zones, with the values of times and counters at which the run may take its next step, or
+ * end.
+ */
 export interface GuessedWaypoint {
   readonly node: { readonly discrete: { readonly variables: readonly ZoneVariable[] } };
   readonly zone: Zone;
   readonly guesses?: readonly AnsweredTest[] | undefined;
-  /** How long the run waits after the previous step. Only set if guessed comparisons need an exact time. */
+  /**
+   * How many milliseconds pass after the previous step. Only set if the run compares times in whole seconds, and so
+   * needs exact times.
+   */
   readonly waitMs?: number;
   readonly next?: { readonly edge: Update; readonly waypoint: GuessedWaypoint };
 }
 
 /**
- * The time at which a run reaches a waypoint. It is moved later until all bounds and guessed comparisons are satisfied.
+ * The time at which a run takes one of its steps. It is moved later until it fits the bounds of all zones, and the
+ * answers that were guessed for comparisons of whole seconds.
  */
 interface Moment {
   time: number;
 }
 
-/** The value of a variable during a run: the time of some waypoint, plus a constant. */
+/** The value of a variable during a run: the time of one of the run's steps, plus a constant. */
 interface Reading {
   readonly moment: Moment;
   readonly offset: number;
 }
 
-/** The most passes over a run to fit its times. Guesses that contradict each other would postpone its steps forever. */
+/**
+ * How often at most all steps of a run are gone through to adjust their times. Without a limit, contradictory guesses
+ * about comparisons of whole seconds would postpone the steps forever.
+ */
 const sweepsMax = 12;
 
 /**
- * Fixes the waits of a run, so that each step happens at the earliest time at which all guessed comparisons are right.
- * Undefined if no such times were found.
+ * Chooses when each step of a run happens: at the earliest time at which the answers that were guessed for comparisons
+ * of whole seconds are right. Undefined if no such times were found.
  *
- * @param unit - Each wait is a multiple of this many milliseconds.
+ * @param unit - The time between two steps is a multiple of this many milliseconds.
  *
- * Cost: O(n²) for each waypoint and sweep, as in the Bellman-Ford algorithm.
+ * Cost: O(n²) for each step in each of up to `sweepsMax` rounds, as in the Bellman-Ford algorithm.
  */
 export function withFittingWaits<Waypoint extends GuessedWaypoint>(
   terms: Terms,
@@ -47,7 +58,7 @@ export function withFittingWaits<Waypoint extends GuessedWaypoint>(
   unit: number,
 ): Waypoint | undefined {
   const waypoints: GuessedWaypoint[] = [first];
-  // This loop also visits the waypoints that it appends.
+  // This loop also handles the entries that it appends.
   for (const { next } of waypoints) if (next !== undefined) waypoints.push(next.waypoint);
   if (waypoints.every(({ guesses = [] }) => guesses.length === 0)) return first;
   const moments = waypoints.map(() => ({ time: startTime }));
@@ -87,7 +98,10 @@ export function withFittingWaits<Waypoint extends GuessedWaypoint>(
     })) as GuessedWaypoint as Waypoint;
 }
 
-/** Postpones each time that is too early for the zone of a waypoint, or for its guessed comparisons. */
+/**
+ * For one step of a run, postpones each time that is too early for the bounds of the step's zone, or for the answers
+ * that were guessed for its comparisons of whole seconds.
+ */
 function fitWaypoint(
   terms: Terms,
   { node, zone, guesses = [] }: GuessedWaypoint,
@@ -116,8 +130,8 @@ function fitWaypoint(
 }
 
 /**
- * Adds the same 0 to 999 ms to all times of a point, so that the guessed comparisons of the running call are right.
- * Undefined if no such shift exists.
+ * Adds the same 0 to 999 ms to all times in `point`, so that the running code's comparisons of whole seconds really
+ * have the answers that were guessed for them. Undefined if no such shift exists.
  */
 export function movedToFitGuesses(
   terms: Terms,
@@ -133,7 +147,9 @@ export function movedToFitGuesses(
   return undefined;
 }
 
-/** Whether the guessed answers to comparisons of rounded times are right for the real values of a point. */
+/**
+ * Whether the answers that were guessed for comparisons of whole seconds are right for the concrete values in `point`.
+ */
 export function fitsGuesses(
   terms: Terms,
   { variables, guesses }: Pick<Terms['decider'], 'variables' | 'guesses'>,

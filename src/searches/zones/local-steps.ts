@@ -33,7 +33,10 @@ import { pointNear } from './zone.ts';
 import { withoutDrift } from './scope.ts';
 import { ZoneClocks } from './clocks.ts';
 
-/** The real values for a cross-check vary by less than this. It is a prime, so they vary from call to call. */
+/**
+ * Results on unknown times and counters are cross-checked with concrete sample values, which vary by less than this. It
+ * is a prime, so that the samples differ from call to call.
+ */
 const sampleSpread = 1009;
 
 type Owner = ProcessDeclaration | MonitorDeclaration;
@@ -45,14 +48,17 @@ export interface OwnedStep {
   readonly step: LocalStep;
 }
 
-/** The steps of a model's charts on data with symbols. Each branch of a step is computed once. */
+/**
+ * Computes the steps of a model's charts on data with placeholders for unknown times and counters. Each branch of a
+ * step's code is computed once.
+ */
 export class SymbolicSteps implements SymbolRules {
   readonly terms = new Terms();
   readonly instrumenter = new Instrumenter(this.terms);
   readonly fields: Fields;
   /**
-   * The model as the reference interpreter runs it for zones: instrumented, with a tick of one millisecond, and without
-   * drift, which `waits` adds.
+   * The model as the zone search runs it. Its functions are rewritten to handle unknown times and counters, and its
+   * tick is one millisecond. It has no drift, because `waits` accounts for that.
    */
   readonly model: ReferenceModel;
   readonly isTimed: boolean;
@@ -66,7 +72,7 @@ export class SymbolicSteps implements SymbolRules {
   count = 0;
   /** Every local step that has been computed, with one entry for each branch of its code. */
   readonly known: OwnedStep[] = [];
-  /** While this is set, each step of a process that the reference interpreter asks for is appended to it. */
+  /** While this is set, each local step of a process that {@link step} returns is also appended to this list. */
   asked: OwnedStep[] | undefined;
   readonly #tableOf = memoize(
     (_: Owner) => new Map<number | string, Map<string, Cases<OwnedStep>>>(),
@@ -85,8 +91,8 @@ export class SymbolicSteps implements SymbolRules {
       ),
       symbols: this,
     };
-    // Validating a request builds a message for each alternative that doesn't fit, which would convert symbols to text.
-    // Only a real run shows these messages, so they stay empty here.
+    // Validating a request to a server builds an error text for each alternative that doesn't fit, which would convert
+    // unknown times and counters to strings. Only a replay shows these texts, so they stay empty here.
     this.instrumenter.replace(literalText, () => '');
     this.terms.onCounterTest = (test) => this.fields.noteTest(test);
   }
@@ -113,11 +119,11 @@ export class SymbolicSteps implements SymbolRules {
   }
 
   /**
-   * The key under which the step for a trigger is cached. The input of a start may hold functions and instances, so its
-   * parts are compared by identity, and only its durable data by value.
+   * The cache key for the cause of a step, such as an event or a timer. The `input` with which a chart starts may hold
+   * functions and instances, so its fields are compared by identity, and only its durable data by value.
    */
   #keyOf(trigger: Trigger): string {
-    // Two errors may differ only in their messages, which `orderedText` alone doesn't see.
+    // Two errors of an actor may differ only in their `message`, which `orderedText` alone doesn't see.
     if (trigger.kind === 'answer')
       return orderedText([trigger, canonical(trigger, 'an answer', 'any')]);
     if (trigger.kind !== 'start')
@@ -214,8 +220,9 @@ export class SymbolicSteps implements SymbolRules {
   }
 
   /**
-   * Cross-checks a result on symbols: runs the original code with real numbers from one point of the current branch,
-   * and aborts the call if the results differ. This notices code that has read a symbol without instrumentation.
+   * Cross-checks a result that was computed with placeholders for unknown times and counters. It runs the user's
+   * original code with concrete values that lead into the same branch, and aborts the call if the results differ. This
+   * notices code that has used a placeholder as if it were an ordinary number.
    *
    * @param read - The data that the code gets.
    */
@@ -233,7 +240,8 @@ export class SymbolicSteps implements SymbolRules {
     const point = movedToFitGuesses(terms, pointNear(zone, wishes));
     if (point === undefined) return;
     const fill = terms.filling(variables, point);
-    // A widened zone has points at which two members of a Set are equal. No real run reaches them, so they are skipped.
+    // A widened zone may allow values with which two members of a Set are equal. No real run has such values, so the
+    // cross-check is skipped.
     if (
       [...objectsIn(read)].some(
         (one) => isCollection(one) && membersOf(fill(one)).length < membersOf(one).length,

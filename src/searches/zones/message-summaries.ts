@@ -17,7 +17,10 @@ import { withTerms, type SymbolicMessage, type DiscreteState } from './discrete-
 import type { Term } from './terms.ts';
 import { constrained, unbounded, type Zone } from './zone.ts';
 
-/** The messages in flight after dropping and merging, for one part of a zone. */
+/**
+ * The messages in flight in one part of a zone, after undeliverable messages were dropped and older copies were merged
+ * into summaries.
+ */
 interface Reduced {
   readonly zone: Zone;
   readonly messages: readonly SymbolicMessage[];
@@ -26,11 +29,17 @@ interface Reduced {
 
 /** Drops the messages that can never arrive, and merges the older copies of a message into one summary. */
 export class MessageSummaries {
-  /** Whether messages are dropped and merged. That loses precision, so it only begins once messages do pile up. */
+  /**
+   * Whether undeliverable messages are dropped, and older copies are merged into summaries. That loses precision, so it
+   * only begins once messages do pile up.
+   */
   isOn = false;
-  /** The types of the messages that were dropped or merged. */
+  /** The types of the messages that were dropped as undeliverable, or merged into a summary. */
   readonly types = new Set<string>();
-  /** Whether a message has been dropped. The search then lacks the runs in which that message is lost or duplicated. */
+  /**
+   * Whether a message has been dropped because it can never arrive. The search then lacks the runs in which a fault
+   * loses or duplicates that message.
+   */
   hasDropped = false;
   readonly #steps: SymbolicSteps;
 
@@ -39,12 +48,13 @@ export class MessageSummaries {
   }
 
   /**
-   * Turns dropping and merging on. Returns false if it was on already, or if the model depends on the individual copies
-   * in a summary.
+   * Starts to drop undeliverable messages and to merge older copies into summaries. Returns false if that has started
+   * already, or if the model depends on the individual copies.
    */
   turnOn(): boolean {
     const { network, time, faults, processes } = this.#steps.model;
-    // A restart marks messages in flight, which would turn a summary into a single marked message.
+    // When a process restarts, its messages in flight to some servers are marked as sent before the restart. That would
+    // turn a summary of many copies into a single marked message.
     if (faults.crash?.restart === true && processes.some(needsMarks)) return false;
     const mayWait = network.delivery === 'keeps' || network.ignored === 'deferred';
     if (this.isOn || mayWait || network.reordering || time.timeouts === 'accurate') return false;
@@ -53,9 +63,10 @@ export class MessageSummaries {
   }
 
   /**
-   * Drops and merges the messages of a state. Merging compares their times and ids, so it may split the zone.
+   * Drops a state's undeliverable messages, and merges older copies into summaries. Merging compares their times and
+   * ids, so it may split the zone.
    *
-   * @param all - The messages, sorted by rank, and then in the order of sending.
+   * @param all - The messages, sorted by `template.rank`, and then in the order of sending.
    */
   reduce(
     globalPart: ReferenceState,
@@ -85,7 +96,8 @@ export class MessageSummaries {
     const isLost =
       (isDown && crash?.restart !== true) ||
       (partition?.heal === false && isCut(globalPart, from, to));
-    // With a total budget of faults, losing the message could use up a fault that would end a deadlock, so it stays.
+    // If all faults share a `total` budget, the undeliverable message stays: losing it could use up the budget, so that
+    // no other fault can end a deadlock.
     if (!isLost || total !== undefined) return false;
     this.types.add(message.type);
     this.hasDropped = true;
@@ -153,8 +165,8 @@ function boundsOf({ terms, template, isSummary }: SymbolicMessage) {
 }
 
 /**
- * Widens a zone so that the message which each summary offers for delivery may have any values within the summary's
- * bounds.
+ * Widens a zone so that the next message to be taken from each summary may have any times and ids between the lowest
+ * and the highest in that summary.
  */
 export function withAnySummarizedValues(zone: Zone, { layout }: DiscreteState): Zone | undefined {
   let part: Zone | undefined = zone;

@@ -29,8 +29,8 @@ export interface PointRun {
 }
 
 /**
- * One step of a run, with the values of all variables before and after it. Without an edge, it is a wait in which each
- * clock keeps its rate.
+ * One step of a run, with the values of all variables before and after it. Without an `edge`, only time passes, and
+ * each clock runs at a constant rate.
  */
 export interface PointStep {
   readonly discrete: DiscreteState;
@@ -39,17 +39,26 @@ export interface PointStep {
   readonly edge?: ZoneEdge;
 }
 
-/** The points of a node's zone from which the rest of a run to the goal is possible without waiting first. */
+/**
+ * A stop on a path through zones. Its `zone` has the values of times and counters with which the run can take its next
+ * step at once, and still reach the violation or witness at the end of the path.
+ */
 interface Waypoint extends GuessedWaypoint {
   readonly node: ZoneNode;
   readonly zone: Zone;
   readonly next?: { readonly edge: ZoneEdge; readonly waypoint: Waypoint };
 }
 
-/** A path through widened zones may match no real run. The backward search gives up after this many dead ends. */
+/**
+ * A path through widened zones may match no real run. The search for such a run goes backward from the end of the path,
+ * and gives up after this many dead ends.
+ */
 const deadEndsMax = 200;
 
-/** A step backward takes about `work` microseconds, and one more for every `boundsPerWork` bounds of its zone. */
+/**
+ * Tracing a run back by one step takes about `work` microseconds, and one more for every `boundsPerWork` entries of the
+ * zone's matrix.
+ */
 const backwardStep = { work: 5, boundsPerWork: 10 };
 
 /**
@@ -59,16 +68,22 @@ const backwardStep = { work: 5, boundsPerWork: 10 };
  */
 const paces = ['steady', 'ahead', 'patient'] as const;
 
-/** Turns a path through zones into a run with real times and counters, by going backward from its goal. */
+/**
+ * Turns a path through zones into a run with concrete times and counters, by going backward from the end of the path.
+ */
 export class RealRuns {
   /** An estimate of the microseconds spent on finding runs. */
   work = 0;
-  /** The initial values of zero and of all clocks, if no clock is off. */
+  /**
+   * The values of a zone's first variables at the start of a run, if no clock is off: the constant zero, then each
+   * clock.
+   */
   readonly startPoint: readonly number[];
   readonly #steps: SymbolicSteps;
   readonly #edgesFrom: (node: ZoneNode) => readonly ZoneEdge[];
   /**
-   * The milliseconds of which a wait should be a multiple, the roundest first. Round times make a trace easier to read.
+   * The time between two steps should be a multiple of one of these milliseconds, the roundest first. Round times make
+   * a trace easier to read.
    */
   readonly #units: readonly number[];
 
@@ -83,8 +98,9 @@ export class RealRuns {
   }
 
   /**
-   * Finds real runs that end in a goal, with times that are as round as possible. The list is empty if no run was
-   * found, as when only widening reaches the goal. It has several runs only if clocks drift.
+   * Finds runs with concrete times that end in `goal`, a part of the node's zone. The times are as round as possible.
+   * The list is empty if no run was found, as when `goal` only exists because the zone was widened. The list has
+   * several runs only if clocks drift.
    */
   find(node: ZoneNode, goal: Omit<ZoneGoal, 'error'>): readonly PointRun[] {
     return finish(this.findInSlices(node, goal));
@@ -119,8 +135,8 @@ export class RealRuns {
   }
 
   /**
-   * Searches backward from the last waypoint of a run to the root, and returns the first waypoint. From each point of
-   * each waypoint, the goal is reachable.
+   * Searches backward from `last` for a path of zones that begins before the initial state, and returns the start of
+   * that path. Each zone on the path is narrowed to the values from which a run can still reach `last`.
    */
   *#firstWaypoint(last: Waypoint, unit: number): Pausable<Waypoint | undefined> {
     const { terms, waits } = this.#steps;
@@ -200,8 +216,8 @@ export class RealRuns {
   }
 
   /**
-   * Chooses a short, round wait that takes a point into the zone of a waypoint, and returns the point after it.
-   * Undefined if there is none, for example because a clock would have to run at more than twice its rate.
+   * Lets a short, round amount of time pass, so that the values in `point` get into the given zone, and returns the new
+   * values. Undefined if that is impossible, for example because a clock would have to run at more than twice its rate.
    */
   #waitInto(
     { zone, waitMs, node }: Waypoint,
@@ -222,7 +238,7 @@ export class RealRuns {
       return [Math.max(0, low - point[clock]!), Math.min(high - point[clock]!, left)] as const;
     };
     const latest = timeLeftAt(point, deadlines) === 0 ? 0 : movesOf(nowIndex)[1];
-    // The shortest waits after which each drifting clock can show the time that the waypoint needs.
+    // How long the run has to wait at least, so that each drifting clock can show a time that the zone allows.
     const needs = clocks.slice(1).flatMap((clock) => {
       const n = point.length;
       const ahead = point[clock]! - point[nowIndex]!;
@@ -252,8 +268,8 @@ export class RealRuns {
   }
 
   /**
-   * Splits a wait into parts in which each clock has a constant rate. A drifting clock first stands still or runs twice
-   * as fast, and then runs at the true rate.
+   * Splits the time between two steps into periods in which each clock has a constant rate. A drifting clock first
+   * stands still or runs twice as fast, and then runs at the true rate.
    */
   #evenWaits({ discrete, before, after }: PointStep): readonly PointStep[] {
     const { clocks } = this.#steps.waits;

@@ -1,6 +1,6 @@
 /**
- * Replays the runs that zones have found, with real numbers and without zones. A widened zone may contain states that
- * no run reaches, so only a replayed run counts as a counterexample or a witness.
+ * Replays the runs that zones have found, with concrete times and counters and without zones. A widened zone may
+ * contain states that no run reaches, so only a replayed run counts as a counterexample or a witness.
  */
 import { pausesAfter, type Pausable } from '../../engine/explore/pausable.ts';
 import { judges } from '../../engine/refinement.ts';
@@ -39,20 +39,27 @@ import { Unsupported } from './cases.ts';
 import { hasBound, withoutDrift } from './scope.ts';
 import { nowIndex } from './zone.ts';
 
-/** Roughly how many microseconds it takes to build a system, to test one initial state, and to replay one step. */
+/**
+ * Roughly how many microseconds it takes to build a `System` for a replay, to test one initial state, and to replay one
+ * step.
+ */
 const workOf = { system: 10_000, initialState: 30, step: 300 };
 
 /**
- * The most initial states that a replay may have: `cheap` for the audit, and `traced` for a trace. A system has one
- * initial state for each way in which its clocks can be off, and with short ticks these can be too many.
+ * The most initial states that the model may have in a replay: `traced` if the replay is to give a trace, and `cheap`
+ * if it only looks for mistakes in the spec. There is one initial state for each way in which the clocks can be off,
+ * and with short ticks these can be too many.
  */
 const startsMax = { cheap: 2000, traced: 50_000 };
 
-/** Replays the runs of the zone search in the ordinary semantics, without symbols. */
+/** Replays the runs of the zone search with concrete times and counters, as the plain search would take them. */
 export class Replays {
   /** An estimate of the microseconds spent on replays. */
   work = 0;
-  /** The properties for which a run was found but not replayed, because its drift needs too many initial states. */
+  /**
+   * The properties for which a run was found but not replayed. The clocks drift so far in that run that a replay would
+   * need too many initial states: one for each way in which the clocks can be off.
+   */
   readonly skipped = new Set<string>();
   readonly #model: Model;
   readonly #steps: SymbolicSteps;
@@ -63,10 +70,11 @@ export class Replays {
   }
 
   /**
-   * The trace of a run, if the plain semantics and the reference interpreter agree that it is a counterexample or a
-   * witness.
+   * Replays a run, and returns its trace if it is a counterexample or a witness for the property `name`. The optimized
+   * engine and the reference interpreter must agree on that.
    *
-   * @throws SpecError if the run shows an error in a chart or a property; Unsupported if it leaves the constraint.
+   * @throws SpecError if the run shows an error in a chart or a property; Unsupported if the run leaves the spec's
+   *   `constraint`.
    */
   traceOf(run: PointRun, name: string): Pausable<Trace | undefined> {
     return this.#withSystem([run], startsMax.traced, (system) => this.#traceIn(system, run, name));
@@ -97,8 +105,8 @@ export class Replays {
   }
 
   /**
-   * Makes a system and replays some runs in it, so that the audit has real data. The properties are evaluated along
-   * each run, and on each step from its last state.
+   * Makes a `System` and replays some runs in it, so that the tests for mistakes in the spec, such as misspelled names,
+   * have concrete data. The properties are evaluated along each run, and on each step from the run's last state.
    *
    * @throws SpecError if that shows an error in a chart or a property.
    */
@@ -221,7 +229,10 @@ export class Replays {
     }));
   }
 
-  /** Calls `work` with a system whose tick is the longest that divides all durations in the runs. */
+  /**
+   * Calls `work` with a `System` for replaying the runs. Its tick is the longest that divides all durations in the
+   * runs.
+   */
   *#withSystem<Result>(
     runs: readonly PointRun[],
     countMax: number,
@@ -244,16 +255,17 @@ export class Replays {
         new System(instrumenter.clock.isRead ? withClocks(tick) : withTick(this.#model, tick)),
       );
     } catch (error) {
-      // A system also computes steps that the run doesn't take. Their delays may not fit the tick, or they may read the
-      // clock, so the replay is repeated with ticks of one millisecond.
+      // A replay also computes steps that the run doesn't take. Their delays may not be multiples of the tick, or they
+      // may read the clock. The replay is then repeated with ticks of one millisecond.
       if (!isOddDelay(error) && horizonAskedBy(error) === undefined) throw error;
       return yield* work(new System(withClocks(1)));
     }
   }
 
   /**
-   * Limits the initial states of a model. If there are many, it keeps only the drift that the runs need. If there are
-   * still more than `countMax`, it keeps no drift.
+   * Limits the initial states of a model, which has one for each way in which its clocks can be off. If there are many,
+   * the result only has as much drift as the runs need. If that still gives more than `countMax` initial states, the
+   * result has no drift.
    */
   #withFewStarts(model: Model, runs: readonly PointRun[], countMax: number): Model {
     const { drifting, driftMs } = this.#steps.waits;
@@ -290,8 +302,8 @@ const insideTest = memoize((system: System) => {
 });
 
 /**
- * Ends the zone search because a replayed run has left the constraint. Zones ignore the constraint, so they only run
- * while it seems to cut nothing off.
+ * Ends the zone search because a replayed run has reached a state in which the spec's `constraint` is false. Zones
+ * ignore the constraint, so they are only used as long as it seems to cut off no run.
  */
 function withdraw(): never {
   throw new Unsupported(hasBound);

@@ -17,7 +17,8 @@ export type ZoneSafety = Extract<
 export type ZoneProperty = ZoneSafety | FairProperty;
 
 /**
- * Whether zones can decide a property. A wait has no definite number of steps, so a formula with `next` is left out.
+ * Whether zones can decide a property. A formula with `next` is left out, because zones let time pass without counting
+ * that as a definite number of steps.
  */
 export function isZoneProperty(property: Property): property is ZoneProperty {
   return (

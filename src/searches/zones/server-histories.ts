@@ -3,7 +3,10 @@ import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import type { Instrumenter } from './code/instrumenter.ts';
 import type { Fields } from './counter-fields.ts';
 
-/** How many items of a server's history to keep. Whenever code reads further back, the search tries the next number. */
+/**
+ * How many of the last items of a server's history, such as etcd's revisions, to keep. Whenever code reads further
+ * back, the search starts again with the next number.
+ */
 const lengths = [0, 1, 2, 4, Infinity];
 
 /**
@@ -11,7 +14,7 @@ const lengths = [0, 1, 2, 4, Infinity];
  * again.
  */
 export class Histories {
-  /** How many of the last items of each history the current search keeps. */
+  /** How many of the last items of each server's history, such as etcd's revisions, the current search keeps. */
   length = lengths[0]!;
   #isTooShort = false;
   readonly #instrumenter: Instrumenter;
@@ -24,7 +27,9 @@ export class Histories {
       if (server?.history) instrumenter.replace(server.history.readForgotten, this.#readForgotten);
   }
 
-  /** Prepares a new search: chooses the next longer history if code has read beyond the current length. */
+  /**
+   * Prepares a new search: keeps more of each server's history if code has tried to read an item that was discarded.
+   */
   restart(): void {
     if (this.#isTooShort) this.length = lengths.find((one) => one > this.length)!;
     this.#isTooShort = false;
@@ -37,8 +42,8 @@ export class Histories {
   };
 
   /**
-   * The context of a server as a property sees it. Reading the shortened history aborts the call, so that the search
-   * starts again with a longer one.
+   * The context of a server as a property sees it. Zones keep only the end of the server's history. So a property that
+   * reads the history is aborted, and the search starts again with a longer history.
    */
   guarded({ server }: ProcessDeclaration, context: Context): Context {
     if (server?.history === undefined || this.length === Infinity) return context;

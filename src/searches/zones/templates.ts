@@ -37,20 +37,20 @@ export interface Template<Data> {
   readonly id: number;
   readonly data: Data;
   readonly variables: readonly ZoneVariable[];
-  /** For each variable, the value that it has replaced. */
+  /** For each of the `variables`, the time or counter that it has replaced in the data. */
   readonly terms: readonly Term[];
 }
 
 /** A message with a variable in place of each time and counter. All copies of the message in flight share its `id`. */
 export interface MessageTemplate extends Pick<Template<unknown>, 'id' | 'terms'> {
   /**
-   * The key by which a state sorts its messages. Messages with the same rank, such as those of one queue, keep the
-   * order in which they were sent.
+   * The key by which a state sorts its messages. Messages with the same key, such as those of one queue, keep the order
+   * in which they were sent.
    */
   readonly rank: number;
   /**
-   * The message with separate variables for the `index`-th of its copies in flight. With `delayMax`, its deadline is
-   * the last variable.
+   * The message with separate variables for the `index`-th of its copies in flight. If the model has a `delayMax`, the
+   * last variable is the deadline for the delivery.
    */
   readonly copy: (index: number) => Pick<Template<ReferenceMessage>, 'data' | 'variables'>;
 }
@@ -61,10 +61,16 @@ export interface MessageTemplate extends Pick<Template<unknown>, 'id' | 'terms'>
  */
 export const symbolicDelay = 0.5;
 
-/** The most that one step may add to a counter. With larger steps, a counter could soon pass `valueMax`. */
+/**
+ * The most that one step may add to a counter. With larger increments, a counter could soon pass `valueMax`, which the
+ * search assumes that no counter reaches.
+ */
 const counterStepMax = 1e6;
 
-/** Makes and interns the templates of local states, durable data and messages, for one choice of counters. */
+/**
+ * Replaces the times and counters in local states, durable data and messages with variables, and stores equal results
+ * once. It is only valid as long as the same fields are treated as counters.
+ */
 export class Templates {
   readonly #model: Model;
   readonly #operators: Operators;
@@ -87,7 +93,7 @@ export class Templates {
     return getOrMake(this.#ids, key, () => this.#ids.size);
   }
 
-  /** The template for the local state of a process or a monitor. */
+  /** The local state of a process or a monitor, with a variable in place of each time and counter. */
   local(owner: ProcessDeclaration | MonitorDeclaration, state: LocalState): Template<LocalState> {
     return getOrMake(this.#locals, state, () => {
       const role = 'role' in owner ? owner.role : owner.id;
@@ -115,7 +121,7 @@ export class Templates {
     });
   }
 
-  /** The template for the durable data of a process that is down. */
+  /** The durable data of a process that is down, with a variable in place of each time and counter. */
   disk(owner: ProcessDeclaration, recovered: Context): Template<Context> {
     const { id, role } = owner;
     const { toTemplate, variables, terms } = this.#templateMaker(`disk ${id}`, 'context');
@@ -131,7 +137,7 @@ export class Templates {
     };
   }
 
-  /** The template for a message in flight. */
+  /** A message in flight, with a variable in place of each time and counter. */
   message({ from, to, message }: ReferenceMessage): MessageTemplate {
     return getOrMake(this.#messages, message, () => {
       const { toTemplate, terms } = this.#templateMaker('message', 'message');
@@ -156,8 +162,8 @@ export class Templates {
     { from, to, message: sent }: Pick<ReferenceMessage, 'from' | 'to' | 'message'>,
     index: number,
   ) {
-    // The variables are named after the message's text, not its id. Ids change when the search starts again, but the
-    // cached steps that receive the message stay.
+    // The variables are named after the message's content, not its id. Ids change when the search starts again, but the
+    // cached steps that receive the message are kept, and refer to these variables.
     const name = `${from} ${to} ${orderedText(sent)} ${index}`;
     const { toTemplate, variables } = this.#templateMaker(name, 'copy');
     const message = toTemplate(sent, sent.type);
@@ -174,8 +180,9 @@ export class Templates {
   }
 
   /**
-   * Makes a function that copies data with a new variable for each time and counter, and the lists in which it collects
-   * these variables and their values. For the `copy` of a message, no further numbers become counters.
+   * Makes a function that copies data with a new variable for each time and counter, and the lists in which that
+   * function collects the variables and their values. With the kind `copy`, the data is a message that has been
+   * converted before, so its ordinary numbers stay as they are.
    */
   #templateMaker(owner: string, kind: 'context' | 'message' | 'copy') {
     const isContext = kind === 'context';
@@ -204,10 +211,11 @@ export class Templates {
         const symbol = replaceByVariable(Number(data), field);
         return typeof data === 'string' ? this.#operators.text(symbol) : symbol;
       }
-      // The index in a reference to an actor is no counter.
+      // A reference to an actor contains an index, which must not be mistaken for a counter.
       if ('xstate$$type' in data) return data;
       this.#fields.noteSize(field, membersOf(data).length);
-      // Constants are copied, too. Otherwise a constant and an equal object would make two discrete states.
+      // Constant objects of the user's code are copied, too. Otherwise a state with such a constant and a state with an
+      // equal object would count as different.
       return getOrMake(copies, data, () => {
         if (isSymbolicDate(data))
           return replaceSymbols(data, (symbol) => replaceByVariable(symbol, field));
@@ -233,8 +241,8 @@ export class Templates {
   }
 
   /**
-   * The term to assign to the variable that replaces a stored value. For a rounded time, it is the time before
-   * rounding.
+   * The value to assign to the variable that replaces a stored time or counter. For a time that was rounded to whole
+   * seconds, this is the time before rounding.
    */
   #storedTerm(value: number, field: string): Term {
     const { terms } = this.#operators;
@@ -249,7 +257,10 @@ export class Templates {
       : this.#storedTerm(terms.add(rounds, startOfSecond(term.offset)), field);
   }
 
-  /** The symbol that replaces a stored value: its variable, with the rounding and the format of the value. */
+  /**
+   * The placeholder to store instead of a time or a counter. It stands for the new variable, but is rounded and
+   * formatted like the value that it replaces, for example as whole seconds.
+   */
   #shownLike(value: number, { symbol }: ZoneVariable): number {
     const { terms } = this.#operators;
     const { plus, offset, format } = terms.termOf(value);
@@ -262,8 +273,8 @@ export class Templates {
 }
 
 /**
- * Whether a value is an integer that could become a counter. Strings of digits count, because Redis stores counters
- * that way.
+ * Whether a value is an integer that a variable could replace as a counter. Strings of digits qualify, because Redis
+ * stores counters that way.
  */
 function isWreplaceByVariable(value: unknown): boolean {
   const number = typeof value === 'string' && isNumeral(value) ? Number(value) : value;

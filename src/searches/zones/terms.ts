@@ -1,7 +1,8 @@
 /**
- * Symbols stand for times and counters whose values are unknown. A symbol is a reserved number near 7e300, so XState,
- * the value tables and the reference interpreter carry it like any other data. In a text, it appears as the digits of
- * that number. A `Date` can't hold such a number, so each symbol also has a reserved date.
+ * Placeholders for times and counters whose values are unknown. The code calls them *symbols*, but they aren't
+ * JavaScript Symbols: each is a reserved number near 7e300, so XState and the rest of the checker carry it like any
+ * other data. In a string, a placeholder appears as the digits of that number. A `Date` can't hold such a number, so
+ * each placeholder also has a reserved date.
  */
 import { getOrMake } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
@@ -12,14 +13,17 @@ import { isObject } from '../../protocol/records.ts';
 import { timeRangeMs } from '../../protocol/stored-times.ts';
 import { Decider, Unsupported, type CodeSite, type ZoneVariable } from './cases.ts';
 
-/** What a symbol stands for: `plus - minus + offset`. An absent variable is zero. */
+/**
+ * What a placeholder for an unknown time or counter stands for: `plus - minus + offset`, such as `now - seenAt + 100`.
+ * If there is nothing to add or to subtract, that variable is the constant zero.
+ */
 export interface Term {
   readonly plus: ZoneVariable;
   readonly minus: ZoneVariable;
   readonly offset: number;
   /**
-   * The unit in which code sees the value: seconds, or an ISO text without its final `Z`. Undefined for milliseconds
-   * and counters.
+   * The form in which the user's code sees the value: seconds, or an ISO date string without its final `Z`. Undefined
+   * for milliseconds and counters.
    */
   readonly format?: 'seconds' | 'iso' | undefined;
 }
@@ -29,24 +33,29 @@ export interface Term {
 export const dateClass = Date;
 
 /**
- * The date for the symbol with the index i holds this time plus i. It is over 200,000 years away, so no real date
- * collides.
+ * A `Date` for an unknown time holds this value plus the index of the time's placeholder. That is over 200,000 years
+ * away, so no real date collides.
  */
 const reservedTime = 7_123_456e9;
 
-/** How many numbers are reserved for symbols: those from 7e300 to 7.4e300 that `symbolAt` makes. */
+/**
+ * How many numbers can serve as placeholders for unknown times and counters: those from 7e300 to 7.4e300 that
+ * `symbolAt` makes.
+ */
 const symbolsMax = 4e7;
 
 function symbolAt(index: number): number {
   return Number(`7.${String(index).padStart(8, '0')}1e300`);
 }
 
-/** Like `new Date(time)`, but a symbol becomes the date that is reserved for it. */
+/**
+ * Like `new Date(time)`, but a placeholder for an unknown time becomes the date that is reserved for that placeholder.
+ */
 export function dateOf(time: number): Date {
   return new dateClass(isSymbol(time) ? reservedTime + Number(String(time).slice(2, 10)) : time);
 }
 
-/** Like `date.getTime()`, but a reserved date gives the symbol that it stands for. */
+/** Like `date.getTime()`, but a date that stands for an unknown time gives the placeholder for that time. */
 export function timeInDate(date: Date): number {
   const time = new dateClass(date).getTime();
   return time >= reservedTime && time < reservedTime + symbolsMax
@@ -54,7 +63,7 @@ export function timeInDate(date: Date): number {
     : time;
 }
 
-/** Whether a value is one of the reserved dates that stand for symbols. */
+/** Whether a value is one of the reserved dates that stand for unknown times. */
 export function isSymbolicDate(value: unknown): boolean {
   return isObject(value) && !isPlain(value) && isDate(value) && isSymbol(timeInDate(value));
 }
@@ -64,25 +73,28 @@ export function startOfSecond(ms: number): number {
   return 1000 * Math.floor(ms / 1000);
 }
 
-/** Matches each symbol in a text. */
+/** Matches the digits of each placeholder for an unknown time or counter in a string. */
 export const symbolInText = /7\.\d{8}1e\+300/g;
 
-/** Whether a value is a symbol: one of the reserved numbers that stand for an unknown time or counter. */
+/** Whether a value is one of the reserved numbers that serve as placeholders for unknown times and counters. */
 export function isSymbol(value: unknown): boolean {
   return typeof value === 'number' && value > 7e300 && value < 7.4e300;
 }
 
-/** Whether a value is a text with a symbol in it. */
+/** Whether a value is a string that contains a placeholder for an unknown time or counter, as `job-${id}` may. */
 export function isSymbolicText(value: unknown): boolean {
   return typeof value === 'string' && value.length > 15 && value.search(symbolInText) >= 0;
 }
 
-/** Whether a value is a symbol, or a text with one. */
+/** Whether a value is a placeholder for an unknown time or counter, or a string that contains one. */
 export function isSymbolic(value: unknown): boolean {
   return isSymbol(value) || isSymbolicText(value);
 }
 
-/** Lists all symbols in a value, including those inside strings, dates and nested objects. */
+/**
+ * Lists all placeholders for unknown times and counters in a value, including those inside strings, dates and nested
+ * objects.
+ */
 export function symbolsIn(data: unknown, seen = new Set<object>()): readonly number[] {
   if (isSymbolicDate(data)) return [timeInDate(data as Date)];
   if (isObject(data))
@@ -90,7 +102,10 @@ export function symbolsIn(data: unknown, seen = new Set<object>()): readonly num
   return isSymbolic(data) ? String(data).match(symbolInText)!.map(Number) : [];
 }
 
-/** Replaces each symbol in a number, a string or a date. Any other value stays as it is. */
+/**
+ * Replaces each placeholder for an unknown time or counter with the result of `replace`. The value may be a
+ * placeholder, a date that stands for one, or a string that contains some. Any other value stays as it is.
+ */
 export function replaceSymbols(
   value: unknown,
   replace: (symbol: number) => number | string,
@@ -102,7 +117,10 @@ export function replaceSymbols(
   return (value as string).replace(symbolInText, (digits) => String(replace(Number(digits))));
 }
 
-/** No time or counter is assumed to get this large, so all sums are exact. As a time, it is in the year 5138. */
+/**
+ * The search assumes that all times and counters stay below this value, so that all sums are exact. As a time, it is in
+ * the year 5138.
+ */
 export const valueMax = 1e14;
 
 /**
@@ -111,7 +129,10 @@ export const valueMax = 1e14;
  */
 export const timeMin = startTime / 2;
 
-/** A call that compares the same two variables with more constants than this is probably a loop up to a symbol. */
+/**
+ * If one call of the user's code compares the same two variables with more constants than this, it probably loops up to
+ * an unknown value, as in `for (let i = 0; i < version; i++)`.
+ */
 const constantsMax = 24;
 
 const inexactSeconds = 'has rounding errors in the seconds of';
@@ -124,7 +145,7 @@ function hasInexactFraction(seconds: number): boolean {
   return Math.abs(seconds % 0.125) > 0;
 }
 
-/** The symbols of one search, and their arithmetic. */
+/** Makes the placeholders for unknown times and counters in one search, and adds and compares them. */
 export class Terms {
   readonly #terms = new Map<number, Term>();
   readonly #symbols = new Map<string, number>();
@@ -132,14 +153,17 @@ export class Terms {
   readonly zero: ZoneVariable = { kind: 'counter', field: '', symbol: 0 };
   readonly now = this.variable('now', 'time', '');
   readonly decider = new Decider();
-  /** The expression that is running, which the message names if zones can't follow it. */
+  /** The expression of the user's code that is running. If zones can't represent what it does, the error quotes it. */
   site: CodeSite | undefined;
-  /** Whether a comparison has relied on {@link timeMin}. */
+  /** Whether a comparison such as `time > 0` has assumed that all stored times are later than {@link timeMin}. */
   needsRecentTimes = false;
-  /** Called with each test of counters, `plus - minus + offset <= 0`. */
+  /** Called with each comparison of counters, in the form `plus - minus + offset <= 0`. */
   onCounterTest: ((test: Term) => void) | undefined;
 
-  /** The variable with this name, kind and field, created on first use. Later variables have higher symbols. */
+  /**
+   * The zone variable with this name, kind and field, created on first use. Each variable gets a reserved number as its
+   * placeholder, and later variables get higher numbers.
+   */
   variable(name: string, kind: ZoneVariable['kind'], field: string, rounds?: number): ZoneVariable {
     return getOrMake(this.#variables, `${name} ${kind} ${field}`, () => {
       const plus = { kind, field, symbol: symbolAt(this.#terms.size), rounds };
@@ -158,7 +182,10 @@ export class Terms {
     });
   }
 
-  /** What a number stands for: the term of a symbol, or a constant term for an ordinary number. */
+  /**
+   * What a number stands for, as `plus - minus + offset`. The number may be a placeholder for an unknown time or
+   * counter. An ordinary number gives only an `offset`.
+   */
   termOf(value: number): Term {
     if (!isSymbol(value)) return { plus: this.zero, minus: this.zero, offset: value };
     return this.#terms.get(value) ?? this.refuse('uses a number that is reserved for');
@@ -175,24 +202,30 @@ export class Terms {
   }
 
   /**
-   * Whether a symbol is in seconds or is an ISO text. Undefined for milliseconds, counters and values that aren't
-   * symbols.
+   * Whether a placeholder for an unknown time stands for seconds or for an ISO date string. Undefined for milliseconds,
+   * counters and ordinary values.
    */
   formatOf(value: unknown): Term['format'] {
     return this.#terms.get(value as number)?.format;
   }
 
-  /** The symbol for the same time or duration in another format, by default in milliseconds. */
+  /** Converts the placeholder for an unknown time or duration to another format, by default to milliseconds. */
   inFormat(symbol: number, format?: Term['format']): number {
     return this.#symbolOf({ ...this.termOf(symbol), format });
   }
 
-  /** Whether a value is a symbol for seconds that may not be whole. */
+  /**
+   * Whether a value is a placeholder for an unknown number of seconds that may have a fraction, such as
+   * `Date.now() / 1000`.
+   */
   isFractional(value: unknown): boolean {
     return this.formatOf(value) === 'seconds' && this.roundedDown(value as number) !== value;
   }
 
-  /** The symbol for a time or a duration without the fraction of its last second, in the same format. */
+  /**
+   * Rounds an unknown time or duration down to whole seconds. Returns a placeholder in the same format as the given
+   * one.
+   */
   roundedDown(symbol: number): number {
     const { plus, minus, offset, format } = this.termOf(symbol);
     const whole = startOfSecond(offset);
@@ -204,13 +237,14 @@ export class Terms {
   }
 
   /**
-   * Converts two operands from seconds to milliseconds. Refuses them if floating-point errors could change a result.
+   * Converts two operands from seconds to milliseconds. Aborts the user's code as unsupported if floating-point errors
+   * in the seconds could change a result.
    */
   #inMilliseconds(...operands: [number, number]): [number, number] {
     if (operands.some((one) => isSymbol(one) && this.formatOf(one) !== 'seconds'))
       this.refuse('mixes seconds with', operands);
-    // All times in seconds have the same binary exponent from 2004 to 2038, so they have the same error for the same
-    // fraction.
+    // From 2004 to 2038, all timestamps in seconds have the same binary exponent. So two timestamps with the same
+    // fraction have the same rounding error.
     const isExact = operands.every(isSymbol)
       ? operands.every((one) => this.isTime(one)) || !operands.some((one) => this.isFractional(one))
       : !operands.some(hasInexactFraction);
@@ -221,7 +255,7 @@ export class Terms {
     ];
   }
 
-  /** The sum or the difference of two numbers, which may be symbols. */
+  /** The sum or the difference of two numbers, which may be placeholders for unknown times and counters. */
   add(one: number, other: number, sign: 1 | -1 = 1): number {
     if (!Number.isFinite(one) || !Number.isFinite(other)) return one + sign * other;
     if (this.formatOf(one) ?? this.formatOf(other)) {
@@ -263,8 +297,8 @@ export class Terms {
   }
 
   /**
-   * Whether `one <= other`, for numbers that may be symbols. If the zone allows both answers, the running call
-   * branches.
+   * Whether `one <= other`, for numbers that may be placeholders for unknown times and counters. If the zone allows
+   * both answers, the user's code runs once with each answer.
    */
   isAtMost(one: number, other: number): boolean {
     if (!isSymbol(one) && !isSymbol(other)) return one <= other;
@@ -290,11 +324,13 @@ export class Terms {
   }
 
   /**
-   * Whether `plus - minus <= most`, where a variable is rounded to seconds. The difference before rounding decides
-   * that, except in a band of 999 ms, in which the answer is guessed.
+   * Whether `plus - minus <= most`, where at least one variable is a time that was rounded down to whole seconds. The
+   * difference before rounding decides that, except in a band of 999 ms. There the answer depends on where a second
+   * begins, so both answers are tried.
    */
   #isRoundedAtMost(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
-    // A comparison and its negation must share one guess, so the variables are put in a fixed order, with zero last.
+    // `a <= b` and `b < a` must get opposite answers even if the answer is guessed. So the variables are put in a fixed
+    // order, with zero last.
     if (plus.symbol < minus.symbol) return !this.#isRoundedAtMost(minus, plus, -1 - most);
     const unrounded = this.add(plus.rounds ?? plus.symbol, minus.rounds ?? minus.symbol, -1);
     if (minus === this.zero) return this.isAtMost(unrounded, startOfSecond(most) + 999);
@@ -306,7 +342,10 @@ export class Terms {
     );
   }
 
-  /** Whether `one === other`: see {@link isAtMost}. */
+  /**
+   * Whether `one === other`, for numbers that may be placeholders for unknown times and counters. If the zone allows
+   * both answers, the user's code runs once with each answer.
+   */
   isEqual(one: number, other: number): boolean {
     return (
       (one === other && !this.isFractional(one)) ||
@@ -315,8 +354,8 @@ export class Terms {
   }
 
   /**
-   * Computes the real value of a symbol from the values of the zone's variables. A time is in milliseconds, whatever
-   * its format.
+   * Computes the concrete value of a placeholder for an unknown time or counter, given the values of the zone's
+   * variables. A time is in milliseconds, whatever its format.
    */
   evaluate(symbol: number, valueOf: (variable: ZoneVariable) => number): number {
     const { plus, minus, offset } = this.termOf(symbol);
@@ -325,7 +364,10 @@ export class Terms {
     return read(plus) - read(minus) + offset;
   }
 
-  /** Makes a function that copies data with the values that its symbols have at a point. */
+  /**
+   * Makes a function that copies data, and replaces the placeholders for unknown times and counters with concrete
+   * values. `point` has the value of each of the `variables`.
+   */
   filling(
     variables: readonly ZoneVariable[],
     point: readonly number[],
@@ -346,7 +388,7 @@ export class Terms {
   }
 
   /**
-   * Aborts the running call as unsupported, because of what it does with the symbols in `data`.
+   * Aborts the user's code, because zones can't represent what it does with the unknown times or counters in `data`.
    *
    * @param does - The start of the reason, such as "computes with". The words "a time" or "a counter" are appended.
    */
@@ -358,7 +400,10 @@ export class Terms {
     return this.giveUp(`${does} ${kinds || 'a time or a counter'}`, variables);
   }
 
-  /** Aborts the running call as unsupported. The call counts as failed even if the user's code catches the error. */
+  /**
+   * Aborts the user's code, because zones can't represent what it does. The call counts as failed even if that code
+   * catches the error.
+   */
   giveUp(does: string, variables: readonly ZoneVariable[] = []): never {
     this.decider.refusal ??= new Unsupported(does, this.site, variables);
     throw this.decider.refusal;

@@ -1,7 +1,8 @@
 /**
  * Computes the steps between discrete states, each with the part of a zone in which it is enabled. The reference
- * interpreter takes the steps, so faults and networks have only one definition. A step depends on few parts of a state,
- * and is reused for all states with these parts.
+ * interpreter (Faultline's simple, unoptimized semantics) takes the steps, so faults and networks have only one
+ * definition. A step depends on few of a state's processes and messages, and is reused for all states that agree on
+ * those.
  */
 import {
   overBudgetKey,
@@ -37,8 +38,8 @@ import type { Term } from './terms.ts';
 import { afterUpdate, type Update, type Zone } from './zone.ts';
 
 /**
- * The processes and messages that the actions of one process, or of the network, can read or change. Any action may
- * also use the global part of the state.
+ * The processes and messages that the actions of one process, or of the network, can read or change. In addition, any
+ * action may use the faults, the monitors and the clocks.
  */
 interface Neighborhood {
   /** The id of the process whose actions these are, or null for the actions of the network. */
@@ -49,14 +50,14 @@ interface Neighborhood {
 }
 
 /**
- * The result of a step: the new global part, and the new processes and messages of its neighborhood. All discrete
- * states that agree on these parts share the result.
+ * The result of a step: the new faults and monitors, and the new values of the processes and messages that the step can
+ * read or change. All discrete states that agree on this data before the step share the result.
  */
 export interface ZoneEffect extends DiscreteParts<SymbolicMessage> {
   readonly id: number;
   /**
-   * The action of the step. Its data uses the variables of the state before the step. For a step from the root, it is
-   * the index of an initial state.
+   * The action of the step. The times and counters in its data refer to the variables of the state before the step. For
+   * the artificial step into an initial state, this is the index of that state.
    */
   readonly action: Action | number;
   readonly role: 'progress' | 'repair' | 'fault';
@@ -64,8 +65,8 @@ export interface ZoneEffect extends DiscreteParts<SymbolicMessage> {
   /** The process that takes the step, as it was before the step. Undefined for the network and for an initial state. */
   readonly process: ReferenceProcess | undefined;
   /**
-   * The state after the step. Read only the parts in `neighborhood`: the other parts differ between the states that
-   * share this effect.
+   * The state after the step. Of its processes and messages, read only those that `neighborhood` names. The others may
+   * be wrong, because this object is reused for states that differ in them.
    */
   readonly after: ReferenceState;
   /** The local steps of charts that were computed for this action, including those for its other outcomes. */
@@ -74,7 +75,10 @@ export interface ZoneEffect extends DiscreteParts<SymbolicMessage> {
   readonly summary: SymbolicMessage | undefined;
   /** Whether the step is a delivery or a timeout without a delay, so that no time can pass before it. */
   readonly isInstant: boolean;
-  /** Whether the step exceeds a budget for work. It counts as enabled, but no zone follows it. */
+  /**
+   * Whether the step exceeds the budget of a stimulus or a timer. Such a step counts as enabled, but the search doesn't
+   * go on after it.
+   */
   readonly isOverBudget: boolean;
 }
 
@@ -87,8 +91,8 @@ export interface ZoneEdge extends Update {
   readonly effect: ZoneEffect;
   readonly target: DiscreteState;
   /**
-   * The comparisons of rounded times whose answers were guessed. If there are any, the step is possible but not
-   * certain.
+   * The comparisons of times in whole seconds whose answers were guessed, because a zone doesn't know where a second
+   * begins. If there are any, the step is possible but not certain.
    */
   readonly guesses: readonly AnsweredTest[];
   /** Whether the step merges a copy of a message into a summary. */
@@ -107,25 +111,38 @@ interface Expansion {
   readonly errors: { readonly zone: Zone; readonly error: Error | undefined }[];
 }
 
-/** The zone graph of a model for one choice of counters. Its edges are computed on demand. */
+/**
+ * The graph of a model's zones and the steps between them. Its edges are computed on demand. It is only valid as long
+ * as the same fields are treated as counters.
+ */
 export class ZoneGraph {
   readonly discreteStates: DiscreteStateTable;
-  /** The effects of all steps that some zone has enabled, by id. */
+  /** The results of all steps that are enabled in some zone found so far, by id. */
   readonly effects: ZoneEffect[] = [];
-  /** The absolute values of the constants that steps add to times, such as the delays of timers. Widening uses them. */
+  /**
+   * The absolute values of the constants that steps add to times, such as the delays of timers. A growing bound of a
+   * zone is widened to such constants.
+   */
   readonly durations = new Set<number>();
   /** How many edges have been computed. It goes into the estimate of the work. */
   edgeCount = 0;
   readonly #steps: SymbolicSteps;
-  /** Drops and merges messages after each step. Undefined if summaries were off when this graph was made. */
+  /**
+   * After each step, drops the messages that can never arrive, and merges older copies of a message into a summary.
+   * Undefined if messages hadn't piled up yet when this graph was made.
+   */
   readonly #summaries: MessageSummaries | undefined;
   readonly #reference: Reference;
   readonly #neighborhoods: readonly Neighborhood[];
   readonly #starts: Cases<readonly ZoneEffect[]>;
-  /** Numbers each combination of a neighborhood and the contents of its parts. That number is the key into `#moves`. */
+  /**
+   * Gives a number to each combination of a process (or the network) and the data that its actions can read. That
+   * number is the index into the cache `#moves`.
+   */
   readonly #surroundings = new IdLists();
   /**
-   * A cache of steps. For each number from `#surroundings`, it holds the effects of each action that could be enabled.
+   * A cache of steps. For each process (or the network) and the data that it can read, as numbered by `#surroundings`,
+   * this holds the results of each action that could be enabled.
    */
   readonly #moves: Cases<Cases<readonly ZoneEffect[]>[]>[] = [];
   /**
@@ -185,7 +202,8 @@ export class ZoneGraph {
   }
 
   /**
-   * The zones that a run can reach by taking an edge and then waiting for any time. None if the step exceeds a budget.
+   * The zones that a run can reach by taking an edge and then letting any amount of time pass. Empty if the step
+   * exceeds a budget.
    */
   zonesAfter(edge: ZoneEdge): readonly Zone[] {
     const { isTimed, waits } = this.#steps;
@@ -194,7 +212,7 @@ export class ZoneGraph {
     return isTimed ? waits.after(next, edge.target.layout.deadlines) : [next];
   }
 
-  /** The effects of all steps found so far that exceed a budget for work. */
+  /** The results of all steps found so far that exceed the budget of a stimulus or a timer. */
   get effectsOverBudget(): readonly ZoneEffect[] {
     return this.effects.filter(({ isOverBudget }) => isOverBudget);
   }
@@ -244,8 +262,8 @@ export class ZoneGraph {
   }
 
   /**
-   * Turns a step of the reference interpreter into effects. A step that takes a message from a summary has two effects:
-   * the message was the last copy, or more copies remain.
+   * Converts the state after a step into the form that the zone graph caches. A step that takes a message from a
+   * summary has two results: either the message was the last copy, or more copies remain.
    */
   #effectsOf(
     neighborhood: Neighborhood,
@@ -398,15 +416,17 @@ function addUpdate(
 }
 
 /**
- * Whether the action of an edge is enabled at every point of the edge's zone. A wrong guess about rounded times can
- * only disable an action that a guard may refuse.
+ * Whether the action of an edge is certainly enabled in all of the edge's zone. The answer to a comparison of times in
+ * whole seconds may have been guessed. A wrong guess only matters here for an action that a guard can disable, such as
+ * a stimulus.
  */
 export function isSurelyEnabled(
   { guesses, effect: { action, process } }: ZoneEdge,
   { network }: Model,
 ): boolean {
   if (typeof action === 'number') return true;
-  // Timers with equal delays fire in order. If one delay is computed, zones allow both orders.
+  // Timers with equal delays fire in the order in which they were started. If a delay is computed from times, zones
+  // allow both orders, although only one may be possible.
   const timers = action.kind === 'timeout' ? process!.state.timers : [];
   if (timers.length > 1 && timers.some(({ delay }) => delay === symbolicDelay)) return false;
   if (guesses.length === 0) return true;
@@ -416,14 +436,17 @@ export function isSurelyEnabled(
 }
 
 /**
- * The points directly after taking an edge from `zone`, before any time passes. Undefined if only widening has made the
- * step possible.
+ * The zone directly after taking an edge from `zone`, before any time passes. Undefined if the result is empty, which
+ * means that the step only seemed possible because `zone` was widened.
  */
 export function arrivalOf(edge: ZoneEdge, zone = edge.zone): Zone | undefined {
   return withAnySummarizedValues(afterUpdate(zone, edge), edge.target);
 }
 
-/** Applies the effect of a step to a discrete state. The result still uses the variables from before the step. */
+/**
+ * Applies the cached result of a step to a discrete state. The times and counters in the new state still refer to the
+ * variables from before the step.
+ */
 export function stateAfterEffect(
   { state }: DiscreteState,
   { after, neighborhood }: ZoneEffect,
@@ -439,7 +462,8 @@ export function stateAfterEffect(
 
 function neighborhoodsOf(model: Model): readonly Neighborhood[] {
   const { processes, time, network, faults } = model;
-  // An accurate timeout looks at the awaited process and its messages. A session notices the faults of others.
+  // With `timeouts: 'accurate'`, a timeout depends on the process that the timer awaits, and on that process's
+  // messages. A server with sessions (`failures`) depends on the faults of its clients.
   const seesAll = time.timeouts === 'accurate';
   const around = (actor: string | null, sees: Neighborhood['sees']): Neighborhood => ({
     actor,
@@ -448,8 +472,8 @@ function neighborhoodsOf(model: Model): readonly Neighborhood[] {
     ),
     sees: seesAll ? () => true : sees,
   });
-  // A process sees its own sent messages in two cases. A network that is a set ignores a message that is already in
-  // flight. And a restart or a lost reply depends on the earlier requests.
+  // The steps of a process depend on the messages that it has sent itself in two cases. With `order: 'set'`, sending a
+  // message that is already in flight does nothing. And a restart or a lost reply depends on the earlier requests.
   const mayRestart = (process: ProcessDeclaration) =>
     faults.crash?.restart === true && canFail(model, 'crash', process);
   const seesSent = (process: ProcessDeclaration, to: string) => {

@@ -1,6 +1,7 @@
 /**
- * The algorithm of the zone search. Random walks first find the counters. Passes over all zones follow, from coarse to
- * exact, until each property has a proof or a replayed trace. `adapter.ts` states what it proves.
+ * The algorithm of the zone search. Random walks first find out which numbers are counters. Then all zones are explored
+ * several times, first coarsely and at last exactly, until each property has a proof or a replayed trace. `adapter.ts`
+ * states what the search proves.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { timeReadersAfter } from '../../engine/verdict/timeless-end.ts';
@@ -36,14 +37,14 @@ import {
 import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /**
- * The number and the length of the random walks before the first pass. They find most counters and constants, and most
- * data that keeps growing.
+ * The number and the length of the random walks that come before the systematic exploration of zones. They find most
+ * counters and constants, and most data that keeps growing.
  */
 const firstWalks = { walks: 6, steps: 100 };
 
 /**
- * The limits on the random walks after the last pass, which run if a property is still in doubt. Each walk is one step
- * longer than the one before, so that a short trace is found first.
+ * The limits on the random walks that end the zone search if some zone seems to violate or witness a property, but no
+ * real run is known. Each walk is one step longer than the one before, so that a short trace is found first.
  */
 const lastWalks = { walks: 200, firstSteps: 4, work: 500_000 };
 
@@ -59,34 +60,48 @@ const workOf = {
   property: 25,
 };
 
-/** Roughly how many bytes stay cached for each call of a property, each effect and each local step. */
+/**
+ * Roughly how many bytes stay cached for each call of a property, for each result of a step of the whole system
+ * (`effect`), and for each local step.
+ */
 const bytesOf = { property: 150, effect: 2000, step: 1000 };
 
-/** The range from which a random walk draws the weight of each type of action. */
+/** A random walk picks actions with a weight for each type of action. It draws these weights from this range. */
 const kindWeights = { from: 1, to: 8 };
 
-/** A random walk divides the weight of a fault by this, so that the protocol gets far between faults. */
+/**
+ * A random walk picks a fault this many times less often than another action, so that the protocol gets far between
+ * faults.
+ */
 const faultRarity = 40;
 
-/** An unfinished pass looks for livelocks after this much work, and whenever its work has grown by this factor. */
+/**
+ * The search looks for livelocks before it has explored all zones: first after `work` units of work, and then whenever
+ * its work has grown by `factor`.
+ */
 const earlyLiveness = { work: 1_000_000, factor: 5 };
 /**
- * How many walks look for a real livelock in a suspect cycle: `few` once one is found, and otherwise a number for each
- * precision. Coarse zones get fewer walks, because their cycles are often spurious.
+ * How many runs with concrete times are tried to confirm a livelock that a cycle of zones suggests. There is a number
+ * for each precision of zones, and `few` applies once a livelock is found. Coarse zones get fewer tries, because their
+ * cycles are often spurious.
  */
 const livelockWalks = { few: 4, hull: 6, ordered: 8, extrapolated: 20, exact: 20 };
 
 /**
- * The violations and errors that one pass has seen in its zones. They may be spurious, because zones can be widened.
+ * The violations and errors that one exploration of the zones has seen. They may be spurious, because a widened zone
+ * contains states that no run reaches.
  */
 interface Hints {
   /** For each property, how often a zone has seemed to violate or witness it. */
   readonly counts: Map<string, number>;
-  /** An error that code has thrown in a zone. The steps beyond it are missing from the pass. */
+  /** An error that the model's code has thrown in a zone. The steps beyond that error are unexplored. */
   gap: Error | undefined;
 }
 
-/** A search over zones. It starts with the coarsest ones, and goes on to finer ones while a property is in doubt. */
+/**
+ * A search over zones. It starts with the coarsest zones, and goes on to finer ones while a property seems violated but
+ * no real run confirms that.
+ */
 export class ZoneRun {
   readonly steps: SymbolicSteps;
   readonly goals: ZoneGoals;
@@ -105,15 +120,18 @@ export class ZoneRun {
   /** The properties that some zone has seemed to violate or witness, with or without a real run. */
   readonly hinted = new Set<string>();
   /**
-   * The graph and the zones of the last complete pass, which contain all reachable states. Undefined until a pass is
-   * complete.
+   * The graph and the zones of the last complete exploration, which contain all reachable states. Undefined until an
+   * exploration is complete.
    */
   proof: { readonly graph: ZoneGraph; readonly store: ZoneStore } | undefined;
-  /** The node at which each of the first random walks has ended. The audit replays the runs to these nodes. */
+  /**
+   * The node at which each of the initial random walks has ended. The runs to these nodes are replayed later, because
+   * the tests for mistakes in the spec, such as misspelled names, need concrete data.
+   */
   readonly walkEnds: ZoneNode[] = [];
   /**
-   * The nodes at which a chart has first entered a state, or a property has first taken a branch. The audit replays
-   * runs to them.
+   * The nodes at which a chart has first entered a state, or the code of a property has first taken a branch. Runs to
+   * these nodes are replayed later, to test the spec for mistakes such as misspelled names.
    */
   readonly coverageNodes: ZoneNode[] = [];
   /**
@@ -121,31 +139,37 @@ export class ZoneRun {
    * counterexamples.
    */
   obstacle: Error | undefined;
-  /** The liveness properties whose predicates zones can't follow. */
+  /** The liveness properties whose predicates do something that zones can't represent, such as multiplying a time. */
   readonly unfollowed = new Map<string, Unsupported>();
   readonly summaries: MessageSummaries;
   readonly #model: Model;
   readonly #onlyLearns: boolean;
   readonly #isClimbed: boolean;
   #cells: CellGraph | undefined;
-  /** The predicates of the liveness properties. A pass evaluates them only to learn their thresholds. */
+  /**
+   * The predicates of the liveness properties. While the zones are explored, these predicates are only evaluated to
+   * learn the constants with which they compare times and counters.
+   */
   readonly #otherPredicates: readonly StatePredicate<View>[];
   readonly #rest: Pausable<void>;
   readonly #random = new Random(1);
   readonly #seenParts = new Set<unknown>();
-  /** The graph that belongs to each table of discrete states. A random walk may stem from before the last restart. */
+  /**
+   * The zone graph that belongs to each table of discrete states. The search makes a new graph whenever it starts
+   * again, but still has to replay random walks from the earlier graphs.
+   */
   readonly #graphs = new WeakMap<object, ZoneGraph>();
   #hasMetUnfollowedCode = false;
   #fieldsVersion = 0;
   #earlierWork = 0;
   /**
-   * Set while {@link advance} has paused in the middle of a long run: the work at which the interrupted slice ends, and
-   * the number of traces when it began.
+   * Set while {@link advance} has paused in the middle of finding or replaying a long run. `end` is the total work at
+   * which the interrupted slice ends, and `size` is the number of traces when that slice began.
    */
   #slice: { readonly end: number; readonly size: number } | undefined;
 
   /**
-   * @param tried - The precisions to use, the coarsest first.
+   * @param tried - The ways to store zones, the coarsest first.
    * @param onlyLearns - Whether to decide nothing, and only collect the constants with which the code compares times.
    * @param isClimbed - Whether the climb checks liveness beyond the budgets of the model.
    */
@@ -229,12 +253,15 @@ export class ZoneRun {
     });
   }
 
-  /** Whether {@link advance} has paused in the middle of a long run. */
+  /** Whether {@link advance} has paused in the middle of finding or replaying a long run. */
   get isInSlice(): boolean {
     return this.#slice !== undefined;
   }
 
-  /** Whether a predicate is true in some zone of the proof. Undefined without a proof, or if zones can't follow it. */
+  /**
+   * Whether a predicate is true in some of the zones that together cover all reachable states. Undefined if the search
+   * hasn't covered them all, or if the predicate does something that zones can't represent.
+   */
   mayBeTrue(predicate: StatePredicate<View>): boolean | undefined {
     try {
       return this.steps.instrumenter.guardingTexts(() => {
@@ -266,13 +293,19 @@ export class ZoneRun {
     } while (this.#isStale);
   }
 
-  /** Whether zones could follow all code that they have met. Data that keeps growing doesn't count. */
+  /**
+   * Whether zones could represent all that the model's code has done so far with times and counters. It stays true if
+   * the only obstacle is data that keeps growing.
+   */
   get followsCode(): boolean {
     const isBlocked = this.obstacle !== undefined && !(this.obstacle instanceof UnboundedGrowth);
     return !isBlocked && !this.#hasMetUnfollowedCode && this.unfollowed.size === 0;
   }
 
-  /** Whether the search has to start again, because the choice of counters or another abstraction has changed. */
+  /**
+   * Whether the search has to start again because it now represents states differently, for example because another
+   * field is treated as a counter.
+   */
   get #isStale(): boolean {
     return this.#fieldsVersion !== this.steps.fields.version;
   }
@@ -283,7 +316,7 @@ export class ZoneRun {
     return graph;
   }
 
-  /** Discards the graph and the zones, and starts with empty ones for the current choice of counters. */
+  /** Discards the graph and the zones. The new, empty ones reflect which fields are now treated as counters. */
   #restart(): void {
     this.steps.fields.reset();
     this.steps.histories.restart();
@@ -295,8 +328,8 @@ export class ZoneRun {
   }
 
   /**
-   * If an error says that a message has too many copies, turns summaries on and makes the search start again. Returns
-   * whether it did.
+   * If an error says that a message has too many copies in flight, makes the search start again, this time with the
+   * older copies merged into summaries. Returns whether the search will start again.
    */
   #startsSummaries(error: Error): boolean {
     if (!(error instanceof TooManyCopies) || !this.summaries.turnOn()) return false;
@@ -349,8 +382,9 @@ export class ZoneRun {
   }
 
   /**
-   * Looks for other runs to the goals that the passes have left in doubt. A pass keeps one path to each zone, but zones
-   * ignore where a second begins and how fast a clock drifts. So only a longer path may have real times that fit.
+   * Takes random walks to confirm the violations and witnesses that zones have shown without a real run. The systematic
+   * search keeps only one path to each zone, and zones ignore where a second begins and how fast a clock drifts. So the
+   * kept path may be impossible with concrete times, although a longer path is possible.
    */
   *#takeLastWalks(): Pausable<void> {
     const isInDoubt = ([name, one]: [string, ZoneProperty]) =>
@@ -371,8 +405,10 @@ export class ZoneRun {
   }
 
   /**
-   * Handles code that zones can't follow, and that a real run reaches. This rules out a proof, unless other counters
-   * help. The search only goes on in a timed model, where it may still find bugs that other searches miss.
+   * Handles an operation that zones can't represent, such as `version % 2`, once a real run reaches it. If the
+   * operation uses a counter, the search may start again and treat that counter as an ordinary number. Otherwise there
+   * can be no proof. The search then only goes on in a timed model, where it may still find bugs that other searches
+   * miss.
    */
   #meetOnRun(error: Error): void {
     if (!(error instanceof Unsupported)) return;
@@ -402,7 +438,8 @@ export class ZoneRun {
   }
 
   /**
-   * Explores all zones with one precision. Returns true if a pass with finer zones couldn't decide any more properties.
+   * Explores all zones, widened as far as `precision` says. Returns true if exploring finer zones couldn't decide any
+   * more properties.
    */
   *#pass(precision: Precision): Pausable<boolean> {
     this.#earlierWork += this.store.work;
@@ -488,7 +525,10 @@ export class ZoneRun {
     return false;
   }
 
-  /** Finds real runs to a goal, and records the first one that a replay confirms as the property's trace. */
+  /**
+   * Finds runs with concrete times into `goal`, the part of a zone that seems to violate or witness a property. The
+   * first run that a replay confirms becomes the property's trace.
+   */
   *#replay(name: string, node: ZoneNode, goal: Omit<ZoneGoal, 'error'>): Pausable<void> {
     for (const run of yield* this.runs.findInSlices(node, goal))
       if (this.open.has(name)) this.#noteTrace(name, yield* this.replays.traceOf(run, name));
@@ -503,8 +543,8 @@ export class ZoneRun {
   }
 
   /**
-   * Whether a trace to a deadlock is uncertain: its last state has code that reads the time, and zones couldn't follow
-   * all code, so a step may become possible later.
+   * Whether a trace to a deadlock is uncertain, because a step may become possible at a later time. That is so if code
+   * reads the time in the trace's last state, and the model has code that zones couldn't analyze.
    */
   #restsOnSamples(name: string, trace: Trace): boolean {
     const property = this.open.get(name);
@@ -604,7 +644,8 @@ export class ZoneRun {
   }
 
   /**
-   * Looks for a real run to a goal. That is costly, so it only tries for the 1st, 2nd, 4th, 8th … goal of a property.
+   * Looks for a real run into a part of a zone that seems to violate or witness a property. That is costly, so it is
+   * only tried for the 1st, 2nd, 4th, 8th … such part of each property.
    */
   *#confirm(name: string, node: ZoneNode, goal: ZoneGoal, { counts }: Hints): Pausable<void> {
     if (this.#onlyLearns) return;
@@ -616,8 +657,8 @@ export class ZoneRun {
   }
 
   /**
-   * Handles a call that has thrown in a zone. The zone may be widened, so the error only counts if a real run reaches
-   * it.
+   * Handles an error that a step or a property has thrown in a zone. A widened zone contains states that no run
+   * reaches, so the error only counts if a real run leads to it.
    */
   *#meetInZone(node: ZoneNode, goal: ZoneGoal, hints: Hints): Pausable<void> {
     const error = goal.error!;

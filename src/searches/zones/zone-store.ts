@@ -31,7 +31,7 @@ import {
  */
 export const precisions = ['hull', 'ordered', 'extrapolated', 'exact'] as const;
 
-/** How coarsely a pass stores its zones: one of the {@link precisions}. */
+/** How coarsely one exploration of all zones stores them: one of the {@link precisions}. */
 export type Precision = (typeof precisions)[number];
 
 /** A node of the zone graph: a discrete state with a zone, and the step by which the search has reached it. */
@@ -87,9 +87,10 @@ export class StoredNode implements ZoneNode {
 }
 
 /**
- * The columns of the row of integers that stores a node. `older` links the nodes of one discrete state into a list,
- * which ends with 0. When a larger zone replaces a node, the node moves to the list that starts at the larger zone's
- * `merged`, and its `older` link is stored with all bits inverted.
+ * The columns of the row of integers that stores a node of the zone graph. `older` is the index of the next older node
+ * with the same discrete state, or 0 at the end of that list. When a node with a larger zone replaces a node, the
+ * replaced node moves to the list that starts at the new node's `merged`, and its `older` is stored with all bits
+ * inverted.
  */
 const Column = {
   discrete: 0,
@@ -107,8 +108,8 @@ const blockBits = 12;
 
 /**
  * Delays the widening of a growing bound between times, because the bound may still settle at a sum of delays. Each
- * time the bound grows, it scores `timeout` or `other` points, depending on the step. At `max` points, it jumps to the
- * next constant.
+ * time the bound grows, its score rises by `timeout` if the step is a timeout, and otherwise by `other`. At the score
+ * `max`, the bound jumps to the next constant that the model's code uses, such as the length of a lease.
  */
 const wideningDelay = { timeout: 8, other: 1, max: 32 };
 
@@ -121,20 +122,25 @@ const convergingFrontierMin = 100;
  */
 const convergence = { frontierShare: 0.9, growthMax: 4 };
 
-/** Roughly how many microseconds it takes to test one inclusion, to look a zone up, and to store a new one. */
+/**
+ * Roughly how many microseconds it takes to test whether one zone includes another, to look a zone up, and to store a
+ * new zone.
+ */
 const workOf = { inclusionTest: 1 / 25, offer: 0.3, newZone: 1 };
 
-/** Roughly how many bounds of a zone each operation handles in a microsecond. */
+/**
+ * Roughly how many entries of a zone's matrix are handled in a microsecond, when a zone is looked up, stored or merged.
+ */
 const boundsPerWork = { offer: 80, newZone: 30, merge: 200 };
 
 /** Roughly how many bytes a zone takes, and how many more for each of its bounds. */
 const bytesOf = { zone: 100, bound: 8 };
 
-/** Stores zones with one precision, and queues those that are new. */
+/** Stores the zones that a search has reached, widened as far as its `Precision` says, and queues the new ones. */
 export class ZoneStore {
-  /** The number of zones that no other has replaced. */
+  /** The number of stored zones, without those that a larger zone has replaced. */
   count = 0;
-  /** How many zones were passed to {@link add}, including those that were already covered. */
+  /** How many zones were passed to {@link add}, including those that a stored zone included already. */
   offered = 0;
   /** An estimate of the microseconds spent on storing and comparing zones. */
   work = 0;
@@ -144,7 +150,9 @@ export class ZoneStore {
   readonly #precision: Precision;
   readonly #steps: SymbolicSteps;
   readonly #graph: ZoneGraph;
-  /** The rows of all nodes, in the order in which they were queued. `Column` describes a row. */
+  /**
+   * The nodes of the zone graph as rows of integers, in the order in which they were queued. `Column` describes a row.
+   */
   readonly #blocks: Int32Array[] = [];
   #queued = 0;
   /** For the id of each discrete state, the index of its newest node, or 0 if it has none. */
@@ -157,8 +165,9 @@ export class ZoneStore {
   readonly #zoneNumbers = new Map<number, number>();
   readonly #groups = new Map<string, number>();
   /**
-   * Interns the scores that the bounds of a hull have collected toward widening: see `wideningDelay`. A list alternates
-   * between the index of a bound and its score.
+   * Each bound of a zone has a score that rises when the bound grows, and that says when to widen it: see
+   * `wideningDelay`. This stores each distinct list of scores once. A list alternates between the index of a bound and
+   * its score.
    */
   readonly #raises = new IdLists();
   #lastRaises = this.#raises.numberOf([]);
@@ -167,7 +176,10 @@ export class ZoneStore {
   /** The longest queue so far, and the number of zones that had been queued by then. */
   #peak = { frontier: 0, queued: 0 };
   #scales: { readonly key: number; readonly time: Scale; readonly counter: Scale } | undefined;
-  /** For times and for counters, the lowest limit beyond which extrapolation has dropped a bound. */
+  /**
+   * To keep their number finite, zones drop the bounds beyond a limit that follows from the constants in the code. For
+   * times and for counters, this is the lowest limit that was in force when a bound was dropped.
+   */
   readonly #extrapolatedAt = { time: Infinity, counter: Infinity };
 
   constructor(precision: Precision, steps: SymbolicSteps, graph: ZoneGraph) {
@@ -177,7 +189,7 @@ export class ZoneStore {
     this.root = this.nodeAt(this.#append(steps.waits.start));
   }
 
-  /** The nodes that no other node has replaced. */
+  /** The stored nodes of the zone graph, without those that a node with a larger zone has replaced. */
   get nodes(): Iterable<ZoneNode> {
     return this.#nodes();
   }
@@ -221,7 +233,7 @@ export class ZoneStore {
     return this.#queued - this.#head;
   }
 
-  /** Whether the search seems to near its end: the queue is below its peak, and that peak is recent. */
+  /** Whether the search seems to near its end: the queue is shorter than at its longest, and that peak is recent. */
   get isConverging(): boolean {
     const { frontier, queued } = this.#peak;
     return (
@@ -232,8 +244,8 @@ export class ZoneStore {
   }
 
   /**
-   * Whether extrapolation has dropped a bound that matters for a larger constant which was found later. The pass must
-   * then be repeated.
+   * Whether the search has dropped bounds as too large to matter, and has then found a larger constant in the code, for
+   * which they may matter. The zones must then be explored again.
    */
   get isOutdated(): boolean {
     const { time, counter } = this.#currentScales();
@@ -331,8 +343,8 @@ export class ZoneStore {
   }
 
   /**
-   * A key that is equal for the zones which may be joined into one hull. Such zones agree on which deadlines have
-   * passed, and with the precision `ordered`, on the order of related variables.
+   * A key that is equal for the zones which may be merged into their convex hull. Such zones agree on which deadlines
+   * have passed. With the precision `ordered`, they also agree on the order of variables that the code may compare.
    */
   #groupOf(discrete: DiscreteState, zone: Zone): string {
     const n = dimensionOf(zone);
@@ -371,8 +383,8 @@ export class ZoneStore {
   }
 
   /**
-   * The convex hull of the stored zone at `index` and a new zone, with the bounds that keep growing widened. It leaves
-   * the new scores of the bounds in `#lastRaises`.
+   * The convex hull of the stored zone at `index` and a new zone, with the bounds that keep growing widened. Each bound
+   * has a score for how often it has grown, and the new scores are left in `#lastRaises`.
    */
   #widened(
     index: number,
@@ -416,7 +428,7 @@ export class ZoneStore {
     const times = [0, ...time, ...durations].flatMap((ms) => errors.map((error) => ms + error));
     this.#scales = {
       key,
-      // Two waits and two round trips can lie between times that are compared later.
+      // Code may compare two times that lie two of the longest delays and two round trips of messages apart.
       time: scaleOf(times, 2 * Math.max(...times) + 4 * delayMax + 1),
       counter: scaleOf([0, 1, ...counter], Math.max(1, ...counter) + 1),
     };
@@ -424,7 +436,10 @@ export class ZoneStore {
   }
 }
 
-/** The constants that guide widening and extrapolation, for either times or counters. */
+/**
+ * The constants of the code, for either times or counters. A growing bound of a zone is widened to the next of
+ * `constants`, and a bound beyond `limit` is relaxed or dropped.
+ */
 interface Scale {
   /** The bounds to which a zone may be widened, in ascending order. */
   readonly constants: readonly number[];

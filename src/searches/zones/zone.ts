@@ -1,11 +1,14 @@
 /**
- * Difference bound matrices over whole numbers. Each function returns a closed matrix, and leaves its arguments
- * unchanged.
+ * Zones as difference bound matrices over whole numbers. Each function returns a closed matrix (one in which every
+ * bound is as tight as the other bounds imply), and leaves its arguments unchanged.
  *
  * Source: Bengtsson & Yi, "Timed automata: semantics, algorithms and tools", 2004, section 4.
  */
 
-/** A convex set of points. For n variables, the entry `i * n + j` is the most that `x[i] - x[j]` can be. */
+/**
+ * A set of values for the times and counters of a state, given by bounds on their differences. For n variables, the
+ * entry `i * n + j` is the most that `x[i] - x[j]` can be. A *point* of a zone has one value for each variable.
+ */
 export type Zone = readonly number[];
 
 /**
@@ -48,7 +51,7 @@ export function constrained(
   return part;
 }
 
-/** The points that two zones share. Undefined if there are none. The second matrix needn't be closed. */
+/** The intersection of two zones. Undefined if it is empty. The bounds of `other` needn't be as tight as possible. */
 export function intersection(one: Zone, other: Zone): Zone | undefined {
   const n = dimensionOf(one);
   let part: Zone | undefined = one;
@@ -101,8 +104,8 @@ export function closeBounds(bounds: number[]): Zone {
 }
 
 /**
- * For each number of variables, a matrix without bounds. Copying one is the fastest way to get an unboxed array without
- * spare room.
+ * For each number of variables, a matrix without bounds. Copying one is the fastest way to get an array in which V8
+ * stores raw doubles and reserves no spare room.
  */
 const blanks: Zone[] = [];
 
@@ -175,7 +178,7 @@ export function zoneWithout(zone: Zone, other: Zone): readonly Zone[] {
   if (includesZone(other, zone)) return [];
   if (intersection(zone, other) === undefined) return [zone];
   const n = dimensionOf(zone);
-  // The bound that implies the most other bounds gives the fewest parts.
+  // Cut first along the bound of `other` that implies the most of its remaining bounds: that gives the fewest parts.
   const [first] = other
     .flatMap((most, at) => {
       if (most >= zone[at]!) return [];
@@ -215,8 +218,8 @@ export function rangeIn(
 }
 
 /**
- * Picks a point of a zone. One variable after the other gets the allowed value that is nearest to its entry in
- * `wishes`.
+ * Picks a value for each variable, so that together they lie in a zone. Each variable in turn gets the allowed value
+ * that is nearest to its entry in `wishes`.
  */
 export function pointNear(zone: Zone, wishes: readonly number[]): readonly number[] {
   const point: number[] = [];

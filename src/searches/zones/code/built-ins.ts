@@ -1,6 +1,6 @@
 /**
- * What JavaScript's built-in functions do with symbols, which stand for unknown times and counters. A function that is
- * missing here may only get data without symbols.
+ * How JavaScript's built-in functions handle placeholders for unknown times and counters. A function that is missing
+ * here may only get data without such placeholders.
  */
 import { withParts } from '../../../protocol/values/copies.ts';
 import { isPlain, objectsIn } from '../../../protocol/values/object-kinds.ts';
@@ -28,31 +28,39 @@ import {
 /** Any function, with arguments and a result of unknown types. */
 export type Code = (this: unknown, ...given: unknown[]) => unknown;
 
-/** One call of a built-in function such as `Array.prototype.map`, as the rule for that function sees it. */
+/**
+ * One call of a built-in function such as `Array.prototype.map`. It is passed to the handler that makes the function
+ * work with unknown times and counters.
+ */
 export interface BuiltInCall {
   readonly self: unknown;
   readonly given: readonly unknown[];
   readonly operators: Operators;
   /** Calls the built-in function itself. */
   readonly run: Code;
-  /** Wraps a callback so that its instrumented copy runs, which can compute with symbols. */
+  /** Wraps a callback so that its rewritten copy runs, which can compute with unknown times and counters. */
   readonly follow: (callback: unknown) => Code;
-  /** Aborts the call as unsupported, because its result would depend on the values of symbols. */
+  /**
+   * Aborts the user's code as unsupported, because the result would depend on the value of an unknown time or counter.
+   */
   readonly refuse: () => never;
 }
 
 type Rule = (call: BuiltInCall) => unknown;
 
 /**
- * The rule for a function that only moves values around. The arguments from `from` to before `until` must hold no
- * symbols.
+ * Makes the handler for a built-in function that only moves values around, such as `concat`. The arguments from `from`
+ * to before `until` are positions or options, so they must contain no unknown time or counter.
  */
 const moving =
   (from = 0, until = from): Rule =>
   ({ given, run, refuse }) =>
     mayHoldSymbols(given.slice(from, until)) ? refuse() : run(...given);
 
-/** Extends the rule for a mutating method, such as `push`: the call is refused if the object lies outside the state. */
+/**
+ * Extends the handler for a mutating method, such as `push`: the call is unsupported if the object lies outside the
+ * state, as a constant or a cache does.
+ */
 const changing =
   (rule: Rule): Rule =>
   (call) => {
@@ -82,8 +90,9 @@ function signOf(operators: Operators, value: unknown): number {
 }
 
 /**
- * The rule for a search in a list. It first replaces each item that equals the wanted value by that value, so that the
- * native method finds it.
+ * Makes the handler for a method that searches a list. Two different placeholders can stand for the same unknown time
+ * or counter. So each item that equals the wanted value is first replaced by that value, and then the native method
+ * finds it.
  */
 const searching =
   (method: 'includes' | 'indexOf' | 'lastIndexOf'): Rule =>
@@ -96,7 +105,8 @@ const searching =
   };
 
 /**
- * Finds the key in a Map or a Set that equals `key`, comparing symbols by their values. Returns `key` if there is none.
+ * Finds the key in a Map or a Set that equals `key`. Placeholders for unknown times and counters are compared by what
+ * they stand for. Returns `key` if there is no such key.
  */
 export function knownKey(operators: Operators, collection: unknown, key: unknown): unknown {
   return [...(collection as Set<unknown>).keys()].find((one) => operators.isSame(one, key)) ?? key;
@@ -113,7 +123,10 @@ const extreme =
     return numbers.reduce((best, one) => (operators.binary(best, operator, one) ? best : one));
   };
 
-/** The rule for `Number`, `isFinite` and `isNaN`. They treat all finite numbers alike, so they can take a symbol. */
+/**
+ * The handler for `Number`, `isFinite` and `isNaN`. They treat all finite numbers alike, so they also work on the
+ * reserved number that stands for an unknown time or counter.
+ */
 const numeric: Rule = ({ given: [value], run, operators }) => run(operators.number(value));
 
 const rounding =
@@ -127,7 +140,10 @@ const testingWhole: Rule = ({ given: [value], run, operators, refuse }) =>
 const takingApart: Rule = ({ given, run, operators }) =>
   run(...given.map((one) => operators.whole(one)));
 
-/** Applies a rule only if the call gets symbols. Otherwise the function runs as it is. */
+/**
+ * Uses a handler only if the call may involve a placeholder for an unknown time or counter. Otherwise the built-in
+ * function runs as it is.
+ */
 const ifSymbolic =
   (rule: Rule): Rule =>
   (call) =>
@@ -138,8 +154,8 @@ const parsingNumber = ifSymbolic(({ given: [text, radix = 10], operators, refuse
 );
 
 /**
- * The rule for a search in a string, such as `startsWith`. The wanted string must have no digits, so that it can't
- * match the digits of a symbol.
+ * Makes the handler for a search in a string, such as `startsWith`. The wanted string must have no digits, so that it
+ * can't match the digits of a placeholder for an unknown time or counter.
  */
 const scanning =
   (scan: (text: string, wanted: string) => boolean | readonly string[]): Rule =>
@@ -177,7 +193,10 @@ const stringifying = ifSymbolic(({ given, run, operators, refuse }) => {
   return run(withTexts(given[0]), ...given.slice(1));
 });
 
-/** The rule for `JSON.parse`. Each symbol must arrive unchanged, and not as a part of a key or of another number. */
+/**
+ * The handler for `JSON.parse`. Each placeholder for an unknown time or counter must come out unchanged, and not as a
+ * part of a key or of another number.
+ */
 const parsingJson = ifSymbolic(({ given, run, refuse }) => {
   const data = given.length === 1 && typeof given[0] === 'string' ? run(...given) : refuse();
   const isExact =
@@ -186,8 +205,8 @@ const parsingJson = ifSymbolic(({ given, run, refuse }) => {
 });
 
 /**
- * For each built-in object, the rules that say how its methods treat symbols. A key lists the methods that share a
- * rule.
+ * For each built-in object, the handlers that make its methods work with unknown times and counters. A key lists the
+ * methods that share a handler.
  */
 const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rule>>])[] => [
   [
@@ -250,7 +269,8 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
     Object,
     {
       'keys values entries freeze getPrototypeOf': takingApart,
-      // The getters of another prototype would get symbols without being rewritten.
+      // Only `Object.create(null)` is supported. Any other prototype could have getters, which would read unknown times
+      // and counters without being rewritten.
       create: ({ given, run, operators }) =>
         given.length === 1 && given[0] === null ? run(null) : operators.unknownSyntax(),
       'setPrototypeOf defineProperties getOwnPropertyDescriptor getOwnPropertyDescriptors': ({
@@ -396,11 +416,14 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
   ],
 ];
 
-/** Makes a map from each supported built-in function to the rule that says how it treats symbols. */
+/**
+ * Makes a map from each supported built-in function to the handler that makes it work with unknown times and counters.
+ */
 export function builtInRules(): ReadonlyMap<unknown, Rule> {
   const rules = new Map<unknown, Rule>();
   for (const [owner, byNames] of rulesByOwner()) {
-    // Methods of arrays and strings convert any other receiver, which could read a symbol as a length or as text.
+    // A method of arrays or strings converts a `this` of any other type. That conversion could take a placeholder for
+    // an unknown time or counter for a real length or for text.
     const suits = (self: unknown) =>
       owner === Array.prototype
         ? Array.isArray(self)

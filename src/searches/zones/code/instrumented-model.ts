@@ -13,7 +13,10 @@ import { isSymbolic, symbolsIn } from '../terms.ts';
 import type { Code } from './built-ins.ts';
 import type { Instrumenter } from './instrumenter.ts';
 
-/** XState's creators of actions and guards. They only store their arguments, so they can run uninstrumented. */
+/**
+ * XState's creators of actions and guards. They only store their arguments, so they needn't be rewritten to handle
+ * unknown times and counters.
+ */
 const creators = [
   'assign',
   'raise',
@@ -33,13 +36,16 @@ const creators = [
 ] as const;
 
 /**
- * How the reason for giving up begins if code puts a time or a counter into a name. It mentions leases and sessions
- * because the ready-made servers name timers after them.
+ * The start of the message that reports code which puts a time or a counter into a name, such as the id of a timer. It
+ * mentions leases and sessions because the ready-made servers name timers after them.
  */
 export const needsFixedName =
   'needs a fixed name for a timer, lease, session, actor or event, but gets';
 
-/** A copy of a model in which each function of a chart or a role runs instrumented, so that it can take symbols. */
+/**
+ * A copy of a model in which each function of a chart or a role is rewritten, so that it can take placeholders for
+ * unknown times and counters.
+ */
 export function instrumentedModel(model: Model, instrumenter: Instrumenter): Model {
   const copier = new ChartCopier(instrumenter);
   for (const make of [...creators.map((name) => xstate[name]), send, reply, broadcast])
@@ -73,7 +79,7 @@ function mapFields<Fields>(
   return Object.fromEntries(entries.map(([key, part]) => [key, change(part, key)])) as Fields;
 }
 
-/** Copies a record, and transforms each field for which `rules` has a function. */
+/** Copies an object, and transforms each field for which `rules` has a function. */
 function copyFields<Fields>(record: Fields, rules: Readonly<Record<string, Copy>>): Fields {
   return mapFields(record, (part, key) => (Object.hasOwn(rules, key) ? rules[key]!(part) : part));
 }
@@ -88,8 +94,8 @@ const each =
     mapFields(record, copy);
 
 /**
- * Copies charts with instrumented functions. It knows each place in a chart at which XState calls a function, and what
- * XState does with the result.
+ * Copies charts, and replaces the user's functions with rewritten ones that can handle unknown times and counters. It
+ * knows each place in a chart at which XState calls a function, and what XState does with the result.
  */
 class ChartCopier {
   readonly #instrumenter: Instrumenter;
@@ -111,7 +117,7 @@ class ChartCopier {
     const Machine = chart.constructor as new (...given: unknown[]) => AnyStateMachine;
     const copy = new Machine(this.#state(config), copyFields(implementations, rules));
     copy.options = chart.options;
-    // A chart may be among its own actors.
+    // Register the copy before its actors are copied, because a chart may be among its own actors.
     this.#copies.set(chart, copy).set(copy, copy);
     copy.implementations.actors = mapFields(implementations.actors, this.#logic);
     return copy;
@@ -131,7 +137,9 @@ class ChartCopier {
     );
   };
 
-  /** Copies an `invoke` or the options of `spawn`, with their functions instrumented. */
+  /**
+   * Copies an `invoke` or the options of `spawn`, with their functions rewritten to handle unknown times and counters.
+   */
   readonly #invoke: Copy = (invoke) => {
     const transitions = oneOrMany(this.#transition);
     return copyFields(invoke, {
@@ -202,29 +210,39 @@ class ChartCopier {
   }
 
   /**
-   * Instruments a value or a function whose result XState only stores or passes on, so the result may contain symbols.
+   * Copies a value, or rewrites the function that computes it, where XState only stores the value or passes it on. So
+   * the value may contain placeholders for unknown times and counters.
    */
   readonly #data: Copy = (given) => this.#computed(given, (result) => result);
 
   /**
-   * Instruments a value or a function whose result is used as a name, such as the id of a timer. A name must not
-   * contain symbols.
+   * Copies a name, such as the id of a timer, or rewrites the function that computes it. A name must not contain an
+   * unknown time or counter.
    */
   readonly name: Copy = (given) =>
     this.#computed(given, (result) =>
       symbolsIn(result).length > 0 ? this.#refuseName(result) : result,
     );
 
-  /** Instruments a value or a function that gives an actor or its name. The name must not contain symbols. */
+  /**
+   * Copies an actor or its name, or rewrites the function that computes either. The name must not contain an unknown
+   * time or counter.
+   */
   readonly #address: Copy = (given) =>
     this.#computed(given, (result) => (isSymbolic(result) ? this.#refuseName(result) : result));
 
-  /** Copies the traits of a server, and instruments the function that says which requests a client sends again. */
+  /**
+   * Copies the description of a ready-made server, with a rewritten version of the function that says which requests a
+   * client sends again.
+   */
   server({ connection, ...traits }: ServerTraits): ServerTraits {
     return { ...traits, connection: copyFields(connection, { resends: this.#data }) };
   }
 
-  /** Instruments a function that lists the processes which a timer awaits, and checks that these processes exist. */
+  /**
+   * Wraps a function that lists the processes which a timer awaits. The wrapper runs the function's rewritten copy, and
+   * checks that these processes exist.
+   */
   processes(given: unknown, { processes }: Model): unknown {
     return this.#computed(given, (listed) => {
       const ids = this.name([...(listed as Iterable<string>)]) as readonly string[];
@@ -247,8 +265,8 @@ class ChartCopier {
   }
 
   /**
-   * Applies `finish` to a value. For a function, it returns an instrumented version that applies `finish` to each
-   * result.
+   * Applies `finish` to a value. For a function, it returns a wrapper that runs the function's rewritten copy and
+   * applies `finish` to each result.
    */
   #computed(given: unknown, finish: Copy): unknown {
     if (typeof given !== 'function') return finish(given);
@@ -256,13 +274,14 @@ class ChartCopier {
       if (isObject(parts[0])) this.#adoptHelpers(parts[0]);
       return finish(this.#instrumenter.call(given, undefined, parts));
     };
-    // The events that a callback may send to a wildcard are guessed from the text of the original.
+    // Keep the original function: its source text is read to guess which events a callback actor may send to a wildcard
+    // transition.
     return Object.assign(compute, { original: given });
   }
 
   /**
-   * Lets instrumented code call the helpers that XState passes to it, such as `enqueue` and `check`. The actions and
-   * guards that these helpers receive are instrumented, too.
+   * Lets rewritten code call the helpers that XState passes to it, such as `enqueue` and `check`. The actions and
+   * guards that these helpers receive are rewritten, too.
    */
   #adoptHelpers({
     enqueue,

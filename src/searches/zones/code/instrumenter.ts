@@ -1,6 +1,6 @@
 /**
- * Runs the user's functions on symbols, so that zones see each operation on a time or a counter. It makes rewritten
- * copies of the functions, and handles the calls between them.
+ * Runs the user's functions on placeholders for unknown times and counters, so that zones see each operation on such a
+ * value. It makes rewritten copies of the functions, and handles the calls between them.
  */
 import {
   boundParts,
@@ -25,26 +25,30 @@ import { timeFrom } from './time-formats.ts';
 const globals = globalThis;
 
 /**
- * Calls instrumented copies of functions, in which each operator calls `Operators`. When a function is first called, it
- * is compiled again from its own text, with the values of the variables around it. So it can be in any file, package or
- * test.
+ * Calls rewritten copies of the user's functions, in which each operator calls `Operators`. When a function is first
+ * called, it is compiled again from its own text, with the values of the variables around it. So the function can be in
+ * any file, package or test.
  *
- * A proof rests on each copy doing what its original does. Where that isn't certain, the call is refused.
+ * A proof rests on each copy doing what its original does. Where that isn't certain, the call is aborted as
+ * unsupported.
  */
 export class Instrumenter {
   readonly operators: Operators;
   /**
-   * What `Date.now()` means in the running code: whether it may be called, whether any code has called it, the symbol
-   * that it returns, and milliseconds to add to that symbol.
+   * What `Date.now()` means in the running code: whether it may be called, whether any code has called it, the
+   * placeholder for the unknown current time, and milliseconds to add to that time.
    */
   readonly clock = { isOn: false, isRead: false, symbol: 0, aheadMs: 0 };
-  /** While this is true, charts and properties run their original functions, on data without symbols. */
+  /**
+   * While this is true, charts and properties run their original functions instead of the rewritten ones. Their data
+   * must then have concrete times and counters.
+   */
   isOff = false;
-  /** How many instrumented copies were compiled. It goes into the estimate of the work. */
+  /** How many functions were rewritten and compiled. It goes into the estimate of the work. */
   copyCount = 0;
   /**
-   * Replacements for the functions of the views that the running property reads. They are cleared before each
-   * evaluation.
+   * What the running property calls in place of the functions of its view, such as `view.process`. The map is cleared
+   * before each evaluation.
    */
   readonly viewFunctions = new Map<object, object>();
   readonly #terms: Terms;
@@ -62,22 +66,23 @@ export class Instrumenter {
       if (typeof print === 'function') this.replace(print as Code, () => undefined);
   }
 
-  /** The symbol that `Date.now()` returns in the running code. */
+  /** What `Date.now()` returns in the running code: the placeholder for the unknown current time. */
   get time(): number {
     return this.#terms.add(this.clock.symbol, this.clock.aheadMs);
   }
 
   /**
-   * Makes instrumented code call `replacement` in place of `code`. Without a replacement, `code` runs uninstrumented,
-   * as functions of Faultline and XState should.
+   * Makes rewritten code call `replacement` in place of `code`. Without a replacement, `code` runs as it is and isn't
+   * rewritten, which suits the functions of Faultline and XState.
    */
   replace(code: object, replacement = code): void {
     this.#copies.set(code, replacement as Code);
   }
 
   /**
-   * Runs `work` while the iterator of strings and `toString` of dates are wrapped. Otherwise a loop or a pattern could
-   * take apart a string with a symbol, or an error could quote a symbolic date, without any operator noticing.
+   * Runs `work` while the iterator of strings and `toString` of dates are wrapped to detect placeholders for unknown
+   * times and counters. Otherwise `[...text]` could take the digits of a placeholder apart, or an error could quote a
+   * placeholder's date, without any operator noticing.
    */
   guardingTexts<Value>(work: () => Value): Value {
     const { operators } = this;
@@ -99,8 +104,9 @@ export class Instrumenter {
   }
 
   /**
-   * Calls a function with arguments that may contain symbols. It runs the function's replacement, its rule if it is
-   * built in, or else its instrumented copy.
+   * Calls a function with arguments that may contain placeholders for unknown times and counters. If the function has a
+   * registered replacement, or is a built-in that `built-ins.ts` handles, that version runs. Otherwise a rewritten copy
+   * of the function runs.
    */
   call(code: unknown, self: unknown, given: readonly unknown[]): unknown {
     if (this.isOff || typeof code !== 'function') return Reflect.apply(code as Code, self, given);
@@ -108,7 +114,8 @@ export class Instrumenter {
     if (copy !== undefined) return Reflect.apply(copy, self, given);
     const rule = this.#rules.get(code);
     if (rule === undefined) {
-      // In a process with actors, each of them has its own `getSnapshot`.
+      // In a process with actors, each actor has its own `getSnapshot` function, which is how an actor is recognized
+      // here.
       if (isObject(self) && Object.hasOwn(self, 'getSnapshot') && isActor(self))
         this.#terms.giveUp('calls a method of an actor');
       if (sourceText(code).includes(rewrittenMark)) return Reflect.apply(code, self, given);
@@ -127,7 +134,8 @@ export class Instrumenter {
   }
 
   /**
-   * Wraps a function so that uninstrumented code, such as XState or `Array.prototype.map`, calls its instrumented copy.
+   * Wraps a function of the user, so that its rewritten copy runs even if the caller isn't rewritten, such as XState or
+   * `Array.prototype.map`.
    */
   follow(code: unknown): Code {
     const call = (self: unknown, given: readonly unknown[]) => this.call(code, self, given);
@@ -153,7 +161,7 @@ export class Instrumenter {
     return this.time;
   }
 
-  /** Calls a native or bound function, which has no source text to rewrite and no rule in `built-ins.ts`. */
+  /** Calls a native or bound function, which has no source text to rewrite, and which `built-ins.ts` doesn't handle. */
   #callHidden(code: Code, self: unknown, given: readonly unknown[]): unknown {
     const terms = this.#terms;
     if (code === globals.Date.now && this.clock.isOn) return this.#readClock();
@@ -175,7 +183,8 @@ export class Instrumenter {
   }
 
   /**
-   * The operator `new` for rewritten code. Sets, Maps and dates may get symbols, and a user's class is instrumented.
+   * The operator `new` for rewritten code. Sets, Maps and dates may get placeholders for unknown times and counters.
+   * For a class of the user, it instantiates the rewritten copy.
    */
   construct(type: Code, given: readonly unknown[], site: CodeSite): unknown {
     this.#terms.site = site;
@@ -202,11 +211,12 @@ export class Instrumenter {
     return Reflect.construct(type, given);
   }
 
-  /** The instrumented copy of a class, which rewritten code instantiates or extends in place of the original. */
+  /** The rewritten copy of a class, which rewritten code instantiates or extends in place of the original. */
   baseClass(type: Code, site: CodeSite): Code {
     this.#terms.site = site;
     const text = sourceText(type);
-    // `new Error(message)` converts its message to a string, and that message may be a symbol.
+    // `new Error(message)` converts its message to a string, and that message may be a placeholder for an unknown time
+    // or counter.
     this.operators.hasSymbolicTexts ||= (type as unknown) === Error;
     if ((type as unknown) === Error || text.includes(rewrittenMark)) return type;
     if (isNative(type) || /\bstatic\s+#/.test(text)) this.operators.unknownSyntax();
@@ -239,7 +249,10 @@ export class Instrumenter {
     return self;
   }
 
-  /** Gives up unless the original function runs in strict mode, as every copy does. */
+  /**
+   * Aborts the user's code as unsupported unless the original function runs in strict mode, as every rewritten copy
+   * does.
+   */
   #requireStrictMode(code: object): void {
     if (scriptsOfFunctions()?.(code)?.isStrict() !== true)
       this.#terms.giveUp('needs "use strict" at the start of the file that it calls');
@@ -280,8 +293,9 @@ export class Instrumenter {
   }
 
   /**
-   * The variable by which a function calls itself. In an expression, a function's name means that function. In a
-   * declaration, it means a variable that may have changed.
+   * The variable by which a recursive function calls itself. In a function expression, the name always means that
+   * function. In a declaration, the name is an outer variable, and the call is unsupported if that variable now holds
+   * something else.
    */
   #ownVariable(code: object, name: string): { readonly name: string; readonly value: unknown } {
     const [outer] = variablesAround(code, [name]);
@@ -317,7 +331,10 @@ export class Instrumenter {
   }
 }
 
-/** Gives a copy the present properties of its original, such as static members. Returns whether that was possible. */
+/**
+ * Gives the rewritten copy of a function or a class the current properties of its original, such as static members.
+ * Returns whether that was possible.
+ */
 function copyProperties(original: object, copy: object): boolean {
   const keys = new Set([...Reflect.ownKeys(original), ...Reflect.ownKeys(copy)]);
   keys.delete('prototype');
@@ -329,7 +346,10 @@ function copyProperties(original: object, copy: object): boolean {
   });
 }
 
-/** Whether the prototype of a class still has exactly the members that its text defines, as that of its copy has. */
+/**
+ * Whether the prototype of a class still has exactly the members that the class's source text defines. `copied` is the
+ * prototype of a fresh copy that was compiled from that text.
+ */
 function hasWrittenMembers(type: Code, copied: object): boolean {
   const parsed = parseFunction(type)!;
   const members = parsed.root.type === 'ClassExpression' ? parsed.root.body.body : [];

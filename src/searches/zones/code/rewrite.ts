@@ -1,6 +1,7 @@
 /**
- * Rewrites the text of a function, so that each operation that can look at a value calls `Operators`. All other code
- * only moves values around, and runs as it was written.
+ * Rewrites the source text of a user's function, so that each operation that can look at a value, such as `a < b`,
+ * calls a method of `Operators`, which can handle unknown times and counters. All other code only moves values around,
+ * and runs as it was written.
  */
 import {
   childNodes,
@@ -16,19 +17,22 @@ import type { Operators } from './operators.ts';
 export const rewrittenMark = `/*${'reports'.toUpperCase()}*/`;
 
 /**
- * The names by which rewritten code refers to the `Operators`, the `Instrumenter` and the list of code sites. They are
- * unusual letters, so that they don't clash with the user's names.
+ * The names by which rewritten code refers to the `Operators`, the `Instrumenter` and the list of source positions for
+ * error messages. They are unusual letters, so that they don't clash with the user's names.
  */
 export const addedNames = ['ℴ', 'ℛ', 'ℒ'] as const;
 const [operators, instrumenter, sites] = addedNames;
 
 /**
- * The name of a variable in rewritten code for a value that is needed twice. Its second use always comes before any
- * other code runs.
+ * The name of a temporary variable in rewritten code, for a value that is needed twice. One variable is enough, because
+ * no other code runs between the two uses.
  */
 export const heldName = 'ℋ';
 
-/** The instrumented source text of a function, with all that is needed to compile it. */
+/**
+ * The source text of a function after it was rewritten to handle unknown times and counters, with all that is needed to
+ * compile that text.
+ */
 export interface Rewritten {
   /** The rewritten function, as an expression. */
   readonly text: string;
@@ -36,14 +40,21 @@ export interface Rewritten {
   /** The names of the outer variables that the function may use. */
   readonly names: readonly string[];
   /**
-   * The name by which the function refers to itself, if it does. The copy gets that name as one more outer variable.
+   * The name by which the function refers to itself, if it does. The rewritten function gets that name as one more
+   * outer variable.
    */
   readonly ownName: string | undefined;
-  /** Whether the function would silently behave differently outside strict mode. Copies always run in strict mode. */
+  /**
+   * Whether the function would silently behave differently outside strict mode. Rewritten functions always run in
+   * strict mode.
+   */
   readonly needsStrictMode: boolean;
 }
 
-/** Rewrites the source text of a function or a class, so that its operators and calls can handle symbols. */
+/**
+ * Rewrites the source text of a function or a class, so that its operators and calls can handle placeholders for
+ * unknown times and counters.
+ */
 export const rewrite = memoize((parsed: ParsedFunction): Rewritten => {
   const writer = new Rewriter(parsed);
   const { root } = parsed;
@@ -161,7 +172,10 @@ class Rewriter {
     return text + this.#parsed.textOf({ start, end: node.end });
   }
 
-  /** Rewrites a child of a node according to what the node does with it: test it, assign to it or convert it. */
+  /**
+   * Rewrites a child of a syntax node according to how the node uses the child: as a condition, as the target of an
+   * assignment, or as a value to convert.
+   */
   #part(node: SyntaxNode, child: SyntaxNode): string {
     const is = (field: string) => Reflect.get(node, field) === child;
     if (is('test')) {
@@ -185,8 +199,9 @@ class Rewriter {
   }
 
   /**
-   * Rewrites the expression after `extends`. For the outermost class, it asks the original class for its base, because
-   * the variables that only that expression uses are gone once the class is defined.
+   * Rewrites the expression after `extends`. For the outermost class, the new code takes the base class from the
+   * original class instead of evaluating the expression. Variables that only that expression uses are gone once the
+   * class is defined.
    */
   #baseClass(node: SyntaxNode, base: SyntaxNode): string {
     const site = this.#site(base);
@@ -195,7 +210,10 @@ class Rewriter {
     return ` ${instrumenter}.baseClass(${value}, ${site})`;
   }
 
-  /** Rewrites the key of a field or a method in an object literal or a class. A computed key is checked for symbols. */
+  /**
+   * Rewrites the key of a field or a method in an object literal or a class. For a computed key, the new code verifies
+   * that the key contains no unknown time or counter.
+   */
   #ownKey(node: NodeOf<'Property'>): string {
     const { key, value, computed } = node;
     const parsed = this.#parsed;
@@ -272,7 +290,7 @@ class Rewriter {
     if (node.type === 'MemberExpression') return this.#member(node, objectOf(node));
     if (node.type !== 'CallExpression') return this.#value(node);
     const { callee } = node;
-    // In `(a?.b)()`, the parentheses end the chain, and yet `a` is `this`.
+    // In `(a?.b)()`, the parentheses end the optional chain, and yet `a` is `this`. That form isn't supported.
     if (callee.type === 'ChainExpression') return this.#refusal(node);
     const isMember = callee.type === 'MemberExpression';
     const selfAndCode =
@@ -294,8 +312,8 @@ class Rewriter {
   }
 
   /**
-   * Rewrites `this` or `arguments`. They are refused if an arrow function takes them from the code around it, which its
-   * copy lacks.
+   * Rewrites `this` or `arguments`. They are unsupported in an arrow function that takes them from the code around it,
+   * because the rewritten function is compiled without that code.
    */
   #ofOwnCall(node: SyntaxNode): string {
     const owners = ['FunctionExpression', 'FunctionDeclaration', 'ClassBody'];
@@ -318,8 +336,8 @@ class Rewriter {
   }
 
   /**
-   * The source text for a call of a method of `Operators`. An extra last argument records the code site, after the
-   * operands have been evaluated.
+   * The source text for a call of a method of `Operators`. An extra last argument notes which expression of the user is
+   * running, for error messages. It comes last so that the operands can't overwrite that note.
    */
   #call(method: keyof Operators, node: SyntaxNode, ...operands: readonly string[]): string {
     return ` ${operators}.${method}(${[...operands, `${operators}.terms.site = ${this.#site(node)}`].join()})`;

@@ -1,9 +1,15 @@
-/** Converts symbols between milliseconds, seconds, dates and ISO texts. Each conversion is exact, or ends the call. */
+/**
+ * Converts placeholders for unknown times between milliseconds, seconds, dates and ISO date strings. Each conversion is
+ * exact, or else aborts the user's code as unsupported.
+ */
 import { isCollection, isDate } from '../../../protocol/values/object-kinds.ts';
 import { isObject } from '../../../protocol/records.ts';
 import { dateClass, isSymbolicText, symbolsIn, timeInDate, type Terms } from '../terms.ts';
 
-/** Computes `ms / 1000` or `seconds * 1000` for the symbol of a time. Undefined for any other computation. */
+/**
+ * Computes `ms / 1000` or `seconds * 1000` for the placeholder for an unknown time. Undefined for any other
+ * computation.
+ */
 export function scaled(
   terms: Terms,
   left: number,
@@ -25,7 +31,7 @@ const roundingMs = { floor: 0, round: 500, ceil: 999 };
 /** A method of `Math` that rounds. */
 export type Rounding = keyof typeof roundingMs | 'trunc';
 
-/** Rounds a number, which may be a symbol. */
+/** Rounds a number, which may be a placeholder for an unknown time or counter. */
 export function rounded(terms: Terms, value: number, method: Rounding): number {
   if (!terms.isFractional(value)) return Math[method](value);
   if (method === 'trunc') return rounded(terms, value, terms.isAtMost(0, value) ? 'floor' : 'ceil');
@@ -43,7 +49,10 @@ export function primitiveOf(value: unknown): unknown {
   return isOrdinary ? timeInDate(value) : value;
 }
 
-/** The symbol for the time of `new Date(value)`, where `value` is a symbol, or a date or an ISO text with one. */
+/**
+ * The placeholder for an unknown time that `new Date(value)` would hold. `value` is such a placeholder, a date that
+ * stands for one, or an ISO date string that contains one.
+ */
 export function timeFrom(terms: Terms, value: unknown): number {
   const time = typeof value === 'string' ? timeInIsoText(terms, value) : primitiveOf(value);
   if (typeof time !== 'number' || !terms.isTime(time) || terms.formatOf(time) !== undefined)
@@ -53,19 +62,22 @@ export function timeFrom(terms: Terms, value: unknown): number {
   return time;
 }
 
-/** The ISO text for the symbol of a time. Its `Z` keeps it from being read as a number. */
+/**
+ * What `toISOString()` returns for an unknown time: the digits of a placeholder, and a `Z` that keeps the string from
+ * being read as a number.
+ */
 export function isoTextOf(terms: Terms, time: number): string {
   return `${terms.inFormat(time, 'iso')}Z`;
 }
 
-/** Whether a text contains the ISO text for a symbol. */
+/** Whether a string contains the placeholder that `toISOString()` gives for an unknown time. */
 export function hasIsoSymbol(terms: Terms, text: unknown): boolean {
   return symbolsIn(text).some((symbol) => terms.formatOf(symbol) === 'iso');
 }
 
 /**
- * Parses an ISO text exactly as `toISOString` writes it, with a year of four digits. Returns NaN for any other text,
- * and undefined if a symbol in the text leaves the answer unknown.
+ * Parses a date exactly as `toISOString` writes it, with a year of four digits. Returns NaN for any other string, and
+ * undefined if the answer depends on an unknown time or counter in the string.
  */
 export function timeInIsoText(terms: Terms, text: string): number | undefined {
   if (!isSymbolicText(text)) {
@@ -79,8 +91,8 @@ export function timeInIsoText(terms: Terms, text: string): number | undefined {
 }
 
 /**
- * Converts two ISO texts to times, so that comparing the times orders the texts. An empty text comes first, and any
- * other text is refused.
+ * Converts two ISO date strings to times, so that comparing the times orders the strings. An empty string comes first.
+ * Any other string aborts the user's code as unsupported.
  */
 export function orderedTimes(terms: Terms, ...texts: [unknown, unknown]): [number, number] {
   return texts.map((text) => {

@@ -25,13 +25,16 @@ import {
   type Zone,
 } from '../zone.ts';
 
-/** Roughly how many microseconds it takes to make a cell, to test it for one fair action, and to make a link. */
+/**
+ * Roughly how many microseconds it takes to make a cell, to test it for one fair action, and to make an edge between
+ * two cells.
+ */
 const workOf = { cell: 10, offer: 2, link: 4 };
 
-/** Roughly how many bounds of a zone each operation handles in a microsecond. */
+/** Roughly how many entries of a zone's matrix each operation handles in a microsecond. */
 const boundsPerWork = { overlapTest: 100, subtraction: 1000, stepLink: 20, waitLink: 10 };
 
-/** Roughly how many bytes a link takes, and how many more for each bound of its zone. */
+/** Roughly how many bytes an edge between two cells takes, and how many more for each bound of its zone. */
 const bytesOf = { link: 500, bound: 4 };
 
 /** A part of a stored zone in which neither a property's predicates nor the enabled fair actions change. */
@@ -42,35 +45,38 @@ export interface Cell {
   /** A bit for each predicate of the property, set if that predicate is true in the cell. */
   readonly label: number;
   /**
-   * Whether `label` depends on a guessed comparison of rounded times. Another cell then has the same points and another
-   * label.
+   * Whether the truth of the property's predicates in this cell was guessed, because it depends on where a second
+   * begins. Another cell then covers the same values with the other guess.
    */
   readonly isGuessed?: boolean;
-  /** The classes of fair actions that are enabled at every point of the cell. */
+  /** The sets of actions that fairness demands, and that are enabled everywhere in the cell. */
   readonly enabled: readonly ZoneClass[];
 }
 
-/** An edge between two cells: a step of the model, a wait of one millisecond, or a stuttering step (`stay`). */
+/**
+ * An edge between two cells: a step of the model, the passing of one millisecond (`wait`), or a stuttering step
+ * (`stay`).
+ */
 export interface CellLink {
   readonly kind: 'step' | 'wait' | 'stay';
   readonly from: Cell;
   readonly to: Cell;
-  /** A zone with all points of `from` that can take this link. */
+  /** A zone that includes all values of the cell `from` with which a run can take this edge. */
   readonly zone: Zone;
   readonly update: Update;
   readonly edge: ZoneEdge | undefined;
 }
 
 /**
- * A set of actions to which one fairness assumption applies. If the actions contain times or counters, this stands for
- * one such set for each value of `variables`.
+ * A set of actions to which one fairness assumption applies, such as the deliveries of a message. If the actions
+ * contain times or counters, this stands for one such set for each value of `variables`.
  */
 export interface ZoneClass {
   readonly isStrong: boolean;
   readonly variables: readonly ZoneVariable[];
   /**
-   * The type of the actions and their sender. Two classes can only be equal for some values of their variables if they
-   * have the same family.
+   * The type of the actions and their sender. Two sets of actions that contain unknown times or counters can only turn
+   * out to be the same set if they agree on this.
    */
   readonly family: string;
   readonly process: string | undefined;
@@ -127,7 +133,7 @@ export class CellGraph {
     this.hasEndlessTime = property.fairness.some(isOfTicks) && !zones.graph.effects.some(mayBlock);
   }
 
-  /** The cell in which all runs begin. Its links lead to the initial states. */
+  /** An artificial cell in which all runs begin. Its edges lead to the initial states. */
   get root(): Cell {
     const node = this.zones.store.root;
     return { node, variables: node.discrete.variables, zone: node.zone, label: 0, enabled: [] };
@@ -160,8 +166,8 @@ export class CellGraph {
   });
 
   /**
-   * Whether a link satisfies the fairness of a class: it may take one of the class's actions, or, for weak fairness, it
-   * restarts the class's timer or actor.
+   * Whether taking an edge satisfies the fairness assumption for a set of actions: the edge may take one of these
+   * actions, or, for weak fairness, it restarts the timer or the actor that they belong to.
    */
   serves({ edge }: CellLink, one: ZoneClass): boolean {
     if (edge === undefined) return false;
@@ -197,8 +203,8 @@ export class CellGraph {
   }
 
   /**
-   * The classes of fair actions that an edge enables, each with the edge's zone. Weakly fair timers are left out if
-   * time passes without end, because time can't pass a due timer anyway.
+   * The sets of fair actions that an edge's action belongs to, each with the zone in which the edge is enabled. Weakly
+   * fair timers are left out if time passes without end, because time can't pass a due timer anyway.
    */
   #offersOf({ effect, zone }: ZoneEdge) {
     return this.classesOf(effect)
@@ -236,7 +242,8 @@ export class CellGraph {
       const zones = [...new Set(own.map(({ zone }) => zone))];
       cells = cells.flatMap((cell) => this.#split(cell, [one], zones));
     }
-    // A livelock has to avoid the points at which a fair action is only possibly enabled, so they get their own cells.
+    // A livelock must avoid the values for which zones can't tell whether a fair action is enabled, so these values get
+    // their own cells.
     for (const { zone } of this.#unsureEdgesOf(node))
       cells = cells.flatMap((cell) => this.#split(cell, [], [zone]));
     this.work += cells.length * (workOf.cell + workOf.offer * offers.length);
@@ -244,16 +251,16 @@ export class CellGraph {
   });
 
   /**
-   * Splits a cell into the parts in which `classes` are enabled, and the rest.
+   * Splits a cell into the parts in which some sets of fair actions (`classes`) are enabled, and the rest.
    *
-   * @param zones - The zones in which the classes are enabled.
+   * @param zones - The zones in which these actions are enabled.
    */
   #split(cell: Cell, classes: readonly ZoneClass[], zones: readonly Zone[]): readonly Cell[] {
     let rest: readonly Zone[] = [cell.zone];
     for (const zone of zones) {
       const before = new Set(rest);
       rest = rest.flatMap((part) => zoneWithout(part, zone));
-      // If the state has many times, subtracting zones is most of the work.
+      // If the state has many variables for times, subtracting zones is most of the work.
       const newCount = rest.filter((part) => !before.has(part)).length;
       this.work +=
         (before.size * zone.length) / boundsPerWork.overlapTest +
@@ -270,7 +277,7 @@ export class CellGraph {
   }
 
   /**
-   * The links that leave a cell.
+   * The edges that leave a cell.
    *
    * @throws What a predicate throws in a zone.
    */

@@ -15,15 +15,19 @@ import type { Cell, CellGraph, CellLink, ZoneClass } from './cells.ts';
 import { holdsTimeUp } from '../zone-graph.ts';
 
 /**
- * Roughly how many microseconds it takes to add a vertex or an arc to the product graph, and to analyze the data flow
- * of a component: once, for each arc, and for each variable of each arc.
+ * Roughly how many microseconds it takes to add a vertex or an edge to the graph that pairs cells with the states of
+ * the property's automaton. The `flow` entries are for finding out how times and counters change along a set of cycles:
+ * once for the set, for each edge, and for each variable of each edge.
  */
 const workOf = { vertex: 1, productArc: 0.5, flow: 10, flowArc: 2, flowVariable: 0.25 };
 
 /** The directions in which a value can change, as bits. */
 const direction = { up: 1, down: 2, both: 3 };
 
-/** A vertex of the product graph: a cell, paired with a state of the Büchi automaton that accepts violations. */
+/**
+ * A vertex of the graph in which liveness is checked: a cell, paired with a state of the Büchi automaton that accepts
+ * the violations of the property.
+ */
 export interface Vertex {
   readonly id: number;
   readonly cell: Cell;
@@ -34,7 +38,10 @@ export interface Vertex {
   readonly parent: Vertex | undefined;
 }
 
-/** An edge of the product graph: a link between cells, taken together with a step of the Büchi automaton. */
+/**
+ * An edge of the graph in which liveness is checked: a move from one cell to another, taken together with a step of the
+ * property's Büchi automaton.
+ */
 export interface VertexArc {
   readonly from: Vertex;
   readonly to: Vertex;
@@ -42,8 +49,8 @@ export interface VertexArc {
 }
 
 /**
- * Builds the product of the cells with the automaton that accepts violations. Returns its vertices in breadth-first
- * order.
+ * Builds the graph that pairs each cell with the states of the automaton that accepts the violations of a property.
+ * Returns its vertices in breadth-first order.
  */
 export function* productOfCells(cells: CellGraph, automaton: Buchi): Pausable<readonly Vertex[]> {
   const all: Vertex[] = [
@@ -89,7 +96,10 @@ export function violatedAmong(vertices: readonly Vertex[], automaton: Buchi): re
   );
 }
 
-/** The strongly connected sets of arcs in which a violation may go on forever. */
+/**
+ * Finds the cycles that a fair run could follow forever while it violates the property. Each result is the edges of one
+ * strongly connected component.
+ */
 export function* suspectComponents(
   cells: CellGraph,
   vertices: readonly Vertex[],
@@ -106,8 +116,8 @@ export function* suspectComponents(
 }
 
 /**
- * Takes a strongly connected set of arcs, and removes arcs that a fair, violating run inside the set can take only
- * finitely often. Returns the remaining arcs.
+ * Takes the edges of a strongly connected component, and removes edges that a fair, violating run inside that component
+ * can take only finitely often. Returns the remaining edges.
  */
 export function repeatableAmong(
   cells: CellGraph,
@@ -116,7 +126,8 @@ export function repeatableAmong(
   cells.work += arcs.length;
   if (!arcs.some(({ from }) => from.isAccepting)) return [];
   const hasWait = arcs.some(({ link }) => link.kind === 'wait');
-  // A cycle without a wait is unfair, unless its own steps keep time from passing.
+  // A cycle in which no time passes is unfair, unless its own steps keep time from passing, as a timer with the delay 0
+  // does.
   if (cells.hasEndlessTime && !hasWait && !arcs.every(stopsClocks)) return arcs.filter(stopsClocks);
   const flow = new ValueFlow(arcs);
   cells.work +=
@@ -144,9 +155,9 @@ function stopsClocks({ link: { edge, from } }: VertexArc): boolean {
 }
 
 /**
- * Whether an arc changes the times or ids in a class of fair actions, for example by losing its message. The class then
- * counts as a different one, so the old one isn't starved. But if its values stay within a finite set, strong fairness
- * still applies.
+ * Whether an edge changes the times or ids in a set of actions that fairness demands, for example by losing the message
+ * that they would deliver. The actions then count as different ones, so the old ones aren't postponed forever. But if
+ * the times and ids only take finitely many values, the same actions recur, and strong fairness still applies.
  */
 function replaces(
   { from, link: { to, update } }: VertexArc,
@@ -191,13 +202,14 @@ function numberedComponents(count: number, from: readonly number[], to: readonly
 }
 
 /**
- * A data-flow analysis of a strongly connected set of arcs: which variables can take only finitely many values, and
- * which counters only move in one direction. Its graph has one node, called a place, for each variable of each vertex.
+ * Finds out how times and counters change while a run stays in a strongly connected component of cells: which variables
+ * can take only finitely many values, and which counters only move in one direction. It builds a data-flow graph with
+ * one node, called a place, for each variable of each vertex.
  */
 class ValueFlow {
   readonly #firstPlaces = new Map<Vertex, number>();
   readonly #components: Int32Array;
-  /** For each place (a variable at a vertex), 1 if it may take infinitely many values. */
+  /** For each variable at each vertex, 1 if it may take infinitely many values. */
   readonly #isMoving: Uint8Array;
   /** The components of the data-flow graph that represent a single counter which only rises or only falls. */
   readonly #monotonic: ReadonlySet<number>;
@@ -225,7 +237,8 @@ class ValueFlow {
       }
     }
     const { components, offsets, targets } = numberedComponents(count, from, to);
-    // For each component, the directions in which its value changes. A value from elsewhere may go either way.
+    // The variables in one component of the data-flow graph pass a value around in a cycle. This says for each
+    // component whether that value rises or falls. A value that is copied in from outside the component may do both.
     const changes = new Uint8Array(count);
     const sizes = new Int32Array(count);
     const open = [...inSummaries];
@@ -257,12 +270,12 @@ class ValueFlow {
     return this.#firstPlaces.get(vertex)! + index;
   }
 
-  /** Whether a variable takes only finitely many values in a run that stays in the strongly connected set. */
+  /** Whether a variable takes only finitely many values in a run that stays on the analyzed cycles forever. */
   isSteady(vertex: Vertex, index: number): boolean {
     return this.#isMoving[this.#placeOf(vertex, index)] === 0;
   }
 
-  /** Whether an arc is disabled once a variable is high enough. With a negative `sign`, once it is low enough. */
+  /** Whether an edge is disabled once the variable at `index` is high enough, or with a negative `sign`, low enough. */
   isLimited({ from, link: { zone } }: VertexArc, index: number, sign: number): boolean {
     const { variables } = from.cell;
     const n = variables.length;
@@ -272,7 +285,10 @@ class ValueFlow {
     );
   }
 
-  /** Whether an arc moves a counter toward a limit, and no arc moves it back. */
+  /**
+   * Whether an edge moves a counter toward a limit that disables the edge, as with `retries < 5`, and no other edge of
+   * the analyzed cycles moves the counter back.
+   */
   countsToLimit(arc: VertexArc): boolean {
     const { sources, offsets } = arc.link.update;
     return (

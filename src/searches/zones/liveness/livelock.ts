@@ -1,6 +1,7 @@
 /**
- * Looks for a real run that stays in a suspect component forever. It walks through the cells with real numbers, until a
- * round only shifts them. If that shift moves toward no bound of any step in the round, the round can repeat forever.
+ * Looks for a real livelock in the cycles of cells that may violate a liveness property. It takes steps with concrete
+ * times and counters, until one round of a cycle has only added constants to these values. If adding those constants
+ * again and again can never disable a step of the round, the round can repeat forever.
  */
 import type { Pausable } from '../../../engine/explore/pausable.ts';
 import { isDeliverable } from '../../../engine/reference/reference-steps.ts';
@@ -15,68 +16,104 @@ import { beforeUpdate, nowIndex, pointAfter, type Zone } from '../zone.ts';
 import type { CellGraph, CellLink } from './cells.ts';
 import { repeatableAmong, type Vertex, type VertexArc } from './components.ts';
 
-/** One state of a walk through the cells: a vertex of the product graph, with a real value for each variable. */
+/**
+ * One state of a run with concrete times: its `vertex` (a cell and a state of the property's automaton), and the value
+ * of each time and counter.
+ */
 interface Visit {
   readonly vertex: Vertex;
   readonly point: readonly number[];
-  /** How the walk got here: the previous visit, the milliseconds waited there, and the arc taken next. */
+  /**
+   * How the run got here: its previous state, the milliseconds that passed in that state, and the edge that it then
+   * took.
+   */
   readonly last?: { readonly visit: Visit; readonly ms: number; readonly arc: VertexArc };
   readonly depth: number;
 }
 
 /**
- * How one walk chooses its steps and waits, by the type of the step. A walk with a fixed policy soon repeats itself.
+ * How one attempt to find a livelock chooses which steps to take and how late, by the type of the step. A run that
+ * always chooses in the same way soon repeats itself.
  */
 interface WalkPolicy {
   readonly isLate: (type: string) => boolean;
-  /** Whether the walk takes steps of this type even if neither fairness nor the way to a suspect cycle needs them. */
+  /**
+   * Whether the run takes steps of this type even if it needs them neither for fairness nor to reach a cycle that may
+   * violate the property.
+   */
   readonly likes: (type: string) => boolean;
   readonly noise: () => number;
 }
 
 /**
- * Each walk may take this many microseconds more than the one before. A 100 ms poll beside a 45 s lease needs over
- * 1,000 steps.
+ * Each attempt to find a livelock may take this many microseconds more than the one before. Some livelocks are long: a
+ * 100 ms poll beside a 45 s lease needs over 1,000 steps.
  */
 const walkWork = 15_000;
 /**
- * When a walk returns to a vertex, this many of its latest visits there are tried as the start of a repeating round.
+ * When a run returns to a cell in which it has been before, this many of its latest stays there are tried as the start
+ * of a round that repeats forever.
  */
 const recentVisits = 4;
 
-/** This many walks follow fixed policies, in which deliveries are early for the first half and late for the second. */
+/**
+ * This many attempts to find a livelock make no random choices. The first half of them deliver messages as early as
+ * possible, and the second half as late as possible.
+ */
 const fixedWalks = 4;
 
-/** Every `period`-th random walk adds up to `max` to the cost of each choice, so that it leaves the usual paths. */
+/**
+ * A run that looks for a livelock takes the step with the lowest cost. Every `period`-th random run adds up to `max` to
+ * each cost, so that it leaves the usual paths.
+ */
 const costNoise = { period: 3, max: 20 };
 
 /**
- * The base costs of the arcs inside a suspect component. A walk takes the cheapest arc: a step that is fair or that its
- * policy likes, then a wait, then any other step. The gaps are so wide that all other costs only break ties.
+ * The base costs of the choices inside a cycle that may violate the property. A run takes the cheapest: a step that is
+ * fair or of a type that this run favors, then letting time pass, then any other step. The gaps are so wide that all
+ * other costs only break ties.
  */
 const innerCost = { wantedStep: -2e9, wait: -1e9, otherStep: -1e8 };
 
-/** Among arcs of equal rank, a walk prefers one that needs no delay, and then one to an accepting vertex. */
+/**
+ * Among otherwise equal steps, a run prefers one that it can take at once, and then one that leads to an accepting
+ * state of the property's automaton.
+ */
 const tieCost = { delay: 0.5, accepting: -0.25 };
 
-/** On the way to a component, each earlier use of an arc adds this to its cost, so that the walk doesn't circle. */
+/**
+ * On the way to a cycle that may violate the property, each earlier use of a step adds this to the step's cost, so that
+ * the run doesn't go in circles.
+ */
 const repeatCost = { wantedStep: 0.1, other: 1 };
 
-/** Roughly how many microseconds it takes to visit a vertex, to find the waits before an arc, and to test an arc. */
+/**
+ * Roughly how many microseconds it takes to extend a run by one step, to compute when a step is possible, and to test
+ * whether a step can repeat forever.
+ */
 const workOf = { visit: 5, waits: 3, repeatTest: 2 };
 
-/** Roughly how many bounds of a zone, or visits of a round, these operations handle in a microsecond. */
+/**
+ * Roughly how many items are handled in a microsecond: entries of a zone's matrix for `waits` and `repeatTest`, and
+ * steps of a cycle for `round`.
+ */
 const itemsPerWork = { waits: 50, repeatTest: 25, round: 10 };
 
-/** Searches for a real livelock that violates one property, by walks through the suspect cycles of its cells. */
+/**
+ * Searches for a real livelock that violates one property, by trying runs with concrete times along the cycles of cells
+ * that may violate it.
+ */
 export class Livelocks {
   readonly #cells: CellGraph;
   readonly #runs: RealRuns;
   readonly #root: Vertex;
   readonly #inner: ReadonlySet<VertexArc>;
-  /** The vertices of the suspect components, with those nearest to the initial state first. */
+  /** The vertices that lie on a cycle that may violate the property, with those nearest to the initial state first. */
   readonly #targets: readonly Vertex[];
-  /** For each vertex that can reach a suspect component, the number of arcs to the nearest one. */
+  /**
+   * For each vertex that can reach a cycle that may violate the property, the number of edges to the nearest such
+   * cycle.
+   */
   readonly #distances = new Map<Vertex, number>();
   readonly #random = new Random(1);
 
@@ -103,8 +140,8 @@ export class Livelocks {
   }
 
   /**
-   * Takes the walk with the number `index`, and returns a livelock if it finds one. The first walks follow simple fixed
-   * policies, and later ones random policies.
+   * Makes the `index`-th attempt to find a livelock, and returns the livelock if it succeeds. The first attempts choose
+   * their steps by simple fixed rules, and later ones randomly.
    */
   *attempt(index: number): Pausable<PointRun | undefined> {
     const policy = this.#policy(index);
@@ -175,8 +212,9 @@ export class Livelocks {
   }
 
   /**
-   * The visits at which a walk begins: the initial state, or the end of a real run toward a suspect component. Such a
-   * run can hit a narrow window of time that a walk would miss.
+   * The states at which an attempt to find a livelock begins: the initial state, or the end of a run that was computed
+   * to lead toward a cycle that may violate the property. Such a run can hit a narrow window of time that choosing step
+   * by step would miss.
    */
   #entries(index: number): readonly Visit[] {
     const rank =
@@ -192,8 +230,9 @@ export class Livelocks {
   }
 
   /**
-   * Follows a real run through the product graph. Returns the visits at which it can end, with the one nearest to a
-   * suspect component last.
+   * Replays a run with concrete times in the graph that pairs zones with the states of the property's automaton.
+   * Several paths may match, so it returns the end of each. The last is the nearest to a cycle that may violate the
+   * property.
    */
   #follow({ start, steps }: PointRun): readonly Visit[] {
     let visits: readonly Visit[] = [{ vertex: this.#root, point: start, depth: 0 }];
@@ -216,13 +255,14 @@ export class Livelocks {
   }
 
   /**
-   * The visits that a wait leads to. The wait is split wherever it enters another cell, and each clock keeps its rate.
+   * The states in which a run can be after some time has passed without a step. That time is split wherever the run
+   * enters another cell, and each clock runs at a constant rate.
    */
   #afterWait(visits: readonly Visit[], { before, after }: PointStep): readonly Visit[] {
     const end = after[nowIndex]!;
     const rates = after.map((value, at) => (value - before[at]!) / (end - before[nowIndex]!));
     const reached = new Map(visits.map((one) => [`${one.vertex.id}`, one]));
-    // This loop also visits the entries that it adds to `reached`.
+    // This loop also handles the entries that it adds to `reached`.
     for (const visit of reached.values()) {
       const { vertex, point, depth } = visit;
       const left = end - point[nowIndex]!;
@@ -243,12 +283,18 @@ export class Livelocks {
     return [...reached.values()].filter(({ point }) => point[nowIndex] === end);
   }
 
-  /** The points from which a link leads into its target cell if no clock drifts. */
+  /**
+   * The values of times and counters with which an edge between two cells really ends in its target cell, if no clock
+   * drifts.
+   */
   readonly #exactly = memoize(({ zone, update, to }: CellLink) => ({
     zone: beforeUpdate(zone, update, to.zone),
   }));
 
-  /** The shortest and the longest wait before an arc. Undefined if the walk can't take it. */
+  /**
+   * The fewest and the most milliseconds that may pass before a run takes an edge from its current state. Undefined if
+   * the run can't take that edge.
+   */
   #waitsFor(
     { point, vertex }: Visit,
     { link, to }: VertexArc,
@@ -309,7 +355,7 @@ export class Livelocks {
     return this.#cells.zones.steps.waits.later(point, ms);
   }
 
-  /** For each timer and each message in flight, the milliseconds from a visit until its deadline. */
+  /** For each timer and each message in flight in a state of a run, the milliseconds until its deadline. */
   #countdownsOf({ vertex, point }: Visit): readonly number[] {
     const { driftMs, clocks } = this.#cells.zones.steps.waits;
     return vertex.cell.variables.flatMap(({ field }, at) =>
@@ -318,8 +364,9 @@ export class Livelocks {
   }
 
   /**
-   * Records a visit, and returns an earlier visit such that the steps between the two can repeat forever. Besides the
-   * latest visits, it tries one at a power of two, as in Brent's cycle detection, to find long rounds.
+   * Remembers a state of the run, and returns an earlier state such that the steps between the two can repeat forever.
+   * It tries the earlier states with the same vertex and countdowns: the latest few, and to find long rounds, one whose
+   * position is a power of two, as in Brent's cycle detection.
    */
   #roundStart(visit: Visit, visits: Map<string, Visit[]>): Visit | undefined {
     const alike = getOrMake(
@@ -359,7 +406,8 @@ export class Livelocks {
       if (spanIn(zone, this.#later(visit, waited), moved)[1] < Infinity) return false;
       if ((waited > 0 || link.kind === 'wait') && deadlines.some((one) => moved[one.end]! < ms))
         return false;
-      // A guessed comparison depends on where seconds begin, so it only repeats if the round takes whole seconds.
+      // A comparison of times in whole seconds depends on where a second begins. So it is only sure to give the same
+      // answer in each round if the round takes whole seconds.
       if (link.edge?.guesses.length && ms % 1000 !== 0) return false;
       moved = link.update.sources.map((source) => moved[source]!);
       arcs.add(arc);
@@ -404,8 +452,9 @@ export class Livelocks {
 }
 
 /**
- * Whether a real run can take a link from each point that fits its zone and its guesses. That is uncertain if the link
- * takes a message from a summary, or if the label of its target is guessed.
+ * Whether a real run can take an edge between two cells whenever its times and counters meet the edge's conditions.
+ * That is uncertain if the edge takes a message from a summary, or if the property's predicates in the target cell
+ * depend on where a second begins.
  */
 function isExact({ edge, to }: CellLink): boolean {
   if (edge?.mergesCopies === true && hasDueSummary(edge.target)) return false;
@@ -413,8 +462,8 @@ function isExact({ edge, to }: CellLink): boolean {
 }
 
 /**
- * Whether a state has a summary of deliverable messages with deadlines. A summary keeps only the last deadline, so time
- * could pass an earlier one.
+ * Whether a state has a summary of deliverable messages with deadlines. A summary keeps only the latest deadline of its
+ * messages, so zones may let time pass beyond an earlier deadline, which a real run can't.
  */
 function hasDueSummary({ parts: { globalPart, messages } }: DiscreteState): boolean {
   return messages.some(
@@ -430,7 +479,7 @@ const typeOf = memoize(({ kind, edge }: CellLink) => {
     : `${actionType(action)} ${'from' in action ? action.from : ''}`;
 });
 
-/** The visits of a walk that come after the first `depth` steps, in order and ending with `end`. */
+/** The states of a run that come after its first `depth` steps, in order and ending with `end`. */
 function visitsUpTo(end: Visit, depth: number): readonly Visit[] {
   const visits: Visit[] = [];
   for (let visit = end; visit.depth > depth; visit = visit.last!.visit) visits.push(visit);
@@ -438,8 +487,8 @@ function visitsUpTo(end: Visit, depth: number): readonly Visit[] {
 }
 
 /**
- * The first and the last k for which `point + k × direction` is in a zone. If there is none, the first is the greater
- * one.
+ * The lowest and the highest integer k for which `point + k × direction` is in a zone. If there is no such k, the first
+ * result is greater than the second.
  */
 function spanIn(
   zone: Zone,
