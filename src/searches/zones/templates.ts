@@ -204,7 +204,7 @@ export class Templates {
       if (!isObject(data)) {
         if (
           kind === 'copy' ||
-          !isWreplaceByVariable(data) ||
+          !isWhole(data) ||
           !this.#fields.isCounter(field, Number(data), isContext)
         )
           return data;
@@ -276,7 +276,7 @@ export class Templates {
  * Whether a value is an integer that a variable could replace as a counter. Strings of digits qualify, because Redis
  * stores counters that way.
  */
-function isWreplaceByVariable(value: unknown): boolean {
+function isWhole(value: unknown): boolean {
   const number = typeof value === 'string' && isNumeral(value) ? Number(value) : value;
   return (
     Number.isInteger(number) && Math.abs(number as number) < valueMax / 10 && !Object.is(number, -0)
