@@ -5,30 +5,30 @@ import { isObject } from '../../protocol/records.ts';
 
 /**
  * Measures the data in the states of a search, while it runs. A list that grows with each step makes n states cost n²,
- * so a limit on their number doesn't limit the time.
+ * so a limit on the number of states doesn't limit the time.
  *
  * The size of a process, monitor or channel is the number of values in its context and its messages.
  *
- * Cost: one look at each new value of a slot.
+ * Cost: one look at each new state of a process, monitor or channel.
  */
 export class DataMeter {
   /** The size of the largest process, monitor or channel measured so far, as a number of values. */
   largest = 0;
   /**
-   * The sum, over all measured values of slots, of how far their size exceeds the `usual` size given to the
-   * constructor.
+   * By how much the sizes exceed the `usual` size given to the constructor, summed over all distinct states of all
+   * processes, monitors and channels.
    */
   excess = 0;
   readonly #usual: number;
   readonly #sizes = new WeakMap<object, number>();
-  /** For each slot, how many of its distinct values have been measured so far. */
+  /** For each process, monitor and channel, how many of its distinct states have been measured so far. */
   readonly #measured: number[] = [];
 
   constructor(usual = Infinity) {
     this.#usual = usual;
   }
 
-  /** Adds the values that the search has found since the last call. */
+  /** Measures the states of processes, monitors and channels that the search has found since the last call. */
   measure(stateSlots: StateSlots): this {
     // The search has no initial state yet.
     if (stateSlots.processes[0]!.localCount === 0) return this;
@@ -69,7 +69,7 @@ export class DataMeter {
     if (!isObject(value)) return 1;
     const known = this.#sizes.get(value);
     if (known !== undefined) return known;
-    // Objects of classes may contain themselves.
+    // Cache a size before recursing, because an instance of a class may contain itself.
     this.#sizes.set(value, 1);
     const size = 1 + this.#sizeOfAll(membersOf(value));
     this.#sizes.set(value, size);
@@ -80,7 +80,10 @@ export class DataMeter {
 /** A string counts as one more value for each this many characters. */
 const charactersPerValue = 16;
 
-/** The state of the process or monitor in a slot. Undefined for other slots. */
+/**
+ * Decodes the entry `value` at index `slot` of a state array into the state of a process's or monitor's chart.
+ * Undefined if the index belongs to something else, such as a channel.
+ */
 export function chartStateAt(
   stateSlots: StateSlots,
   slot: number,

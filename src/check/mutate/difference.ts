@@ -24,8 +24,8 @@ import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /**
  * A shortest run in which a mutant differs from the original. Both take the same steps, and only the last one has
- * another result. If only one of them can take that step, the trace of the other is shorter. Without steps, the initial
- * states differ.
+ * another result. If only one of them can take that step, the trace of the other is one step shorter. If the traces
+ * have no steps, the initial states already differ.
  */
 export interface Difference {
   readonly original: Trace;
@@ -85,7 +85,8 @@ export function* firstDifference(
   const isCounted = (step: JointStep) =>
     runs !== undefined && countsToward(runs.counts, (step.original ?? step.mutant)!.action.kind);
   const { goal, isCutOff } = yield* searchGraph<StatePair>({
-    // Crashes during first steps add initial states, so the numbers can differ.
+    // A process may crash during its first step, which adds initial states. So the two systems can have different
+    // numbers of them.
     starts: Array.from({ length: Math.max(starts.length, mutantStarts.length) }, (_, initial) => ({
       original: starts[initial] ?? starts[0]!,
       mutant: mutantStarts[initial] ?? mutantStarts[0]!,
@@ -179,8 +180,8 @@ function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly Joi
       (one ? original.observableKey(one.slots) : mutant.observableKey(other!.slots)) ===
       original.observableKey(pair.original),
   );
-  // A timer that is due comes before the next tick, and before timers that were due later. The other system waits for
-  // it.
+  // A timer that is due in only one of the two systems must fire before the next tick, and before timers that were due
+  // later. So postpone those steps in both systems.
   const waits = (step: JointStep) =>
     timeouts.includes(step)
       ? idle.length > 0 && !idle.includes(step)
@@ -202,7 +203,7 @@ function isRenamed(one: Action, other: Action): boolean {
 }
 
 /**
- * The original or the mutant in a comparison. Both sides give equal numbers to equal actions and equal parts of states.
+ * The original or the mutant in a comparison. Both sides give the same ids to equal actions and equal parts of states.
  */
 export class Side {
   readonly model: Model;
@@ -210,9 +211,15 @@ export class Side {
   readonly #texts: Map<string, number>;
   readonly #sink = new Successors();
   readonly #actions: number[] = [];
-  /** For each slot and each of its values, the number that both sides use for that chart state with its messages. */
+  /**
+   * For each process, monitor and channel and each of its states, an id of its chart state and messages that is the
+   * same in the original and the mutant.
+   */
   readonly #observables: number[][] = [];
-  /** For each slot and each of its values, the number that both sides use for that chart state, ignoring messages. */
+  /**
+   * For each process and monitor and each of its states, an id of its chart state, ignoring messages, that is the same
+   * in the original and the mutant.
+   */
   readonly #charts: number[][] = [];
   readonly #constraint: ((words: Int32Array, offset: number) => boolean) | undefined;
 
@@ -230,7 +237,7 @@ export class Side {
     return this.#constraint?.(packedState(this.#system, slotsNow(this.#system, slots)), 0) ?? true;
   }
 
-  /** The steps that change a state, keyed by the number that both sides use for their action. */
+  /** The steps that change a state, keyed by an id of their action that is the same in the original and the mutant. */
   stepsFrom(slots: Int32Array): ReadonlyMap<number, SideStep> {
     const steps = successorsOf(this.#system, slotsNow(this.#system, slots), this.#sink);
     return new Map(
@@ -255,7 +262,8 @@ export class Side {
       known[value] ??= this.#observableAt(slot, value);
       return known[value];
     });
-    // Each system adds channels in the order in which it first uses them.
+    // Sort, because the two systems may list their channels in different orders: each adds a channel when it first uses
+    // it.
     return keys.filter(Boolean).sort().join();
   }
 
@@ -266,8 +274,8 @@ export class Side {
   }
 
   /**
-   * The shared number of a slot's chart state and messages. 0 for an empty channel, and for the slot that counts
-   * faults, whose value follows from the actions.
+   * An id for the chart state and the messages in one entry of a state array, which is the same in the original and the
+   * mutant. 0 for an empty channel, and for the entry that counts faults, whose value follows from the actions.
    */
   #observableAt(slot: number, value: number): number {
     const { stateSlots } = this.#system;
@@ -280,7 +288,10 @@ export class Side {
     return this.#number(`${chart} ${messages.sort().join()}`);
   }
 
-  /** The shared number of the chart state in a slot. 0 if the slot holds no process or monitor. */
+  /**
+   * An id for the chart state in one entry of a state array, which is the same in the original and the mutant. 0 if the
+   * entry holds no process or monitor.
+   */
   #chartAt(slot: number, value: number): number {
     this.#charts[slot] ??= [];
     const known = this.#charts[slot];

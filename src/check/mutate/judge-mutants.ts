@@ -50,8 +50,8 @@ export type MutantOutcome =
       readonly kind: 'unnoticed';
       readonly difference: Difference;
       /**
-       * Present if the mutant only stops progress: its processes take no step that the original's don't, and never
-       * reach these milestones. Always absent if the protocol allows this mutant to survive.
+       * Present if the mutant only gets stuck early: its processes take no step that the original's don't, but never
+       * reach these chart states or context values. Always absent if the protocol lists this mutant in `survivors`.
        */
       readonly unreached?: readonly Milestone[];
     }
@@ -93,20 +93,21 @@ const growthMax = 5;
 /** A mutant's search may always visit at least this many states by default, however small the original is. */
 const statesMaxLeast = 10_000;
 /**
- * A mutant's data may outgrow the largest data of the original by this many values for each state that `statesMax`
- * allows.
+ * Limits the search of a mutant whose data keeps growing. Each local state or channel content that is larger than the
+ * original's largest adds the difference, in values, to a sum. The search ends when that sum exceeds this many times
+ * `statesMax`.
  */
 const excessPerState = 50;
 /**
- * A comparison visits this many pairs of states for each state that `statesMax` allows. Timers that run in only one of
- * the two systems multiply the pairs.
+ * The comparison of a mutant with the original may visit this many pairs of states for each state that `statesMax`
+ * allows. Timers that run in only one of the two systems multiply the pairs.
  */
 const pairsPerState = 10;
 /** If messages pile up, runs are compared with at most this many copies of each message. */
 const comparedCopiesMax = 3;
 /**
- * If something keeps growing, a mutant is compared with the original only in runs with at most this many steps of each
- * kind.
+ * If something keeps growing, a mutant is compared with the original only in runs with at most this many steps of the
+ * kind that the check counts, such as 6 timeouts and stimuli.
  */
 const comparedRunsMax = { 'timeouts and stimuli': 6, 'ticks and stimuli': 12, steps: 24 } as const;
 
@@ -116,7 +117,9 @@ const comparedRunsMax = { 'timeouts and stimuli': 6, 'ticks and stimuli': 12, st
  */
 const refusals = /^FL(?:1|21[01]|4)/;
 
-/** A checked model, against which mutants are judged. Call {@link release} when done. */
+/**
+ * The unchanged model with the result of its check, against which mutants are judged. Call {@link release} when done.
+ */
 export class Original {
   /** The original model. It has a horizon if it reads the clock, because runs are compared in real time. */
   readonly model: Model;
@@ -136,10 +139,14 @@ export class Original {
    * budgets that the check has chosen.
    */
   readonly #knowsAllSteps: boolean;
-  /** The size of the original's largest data: see {@link DataMeter}. */
+  /** The most values that one process, monitor or channel of the original holds in any state: see {@link DataMeter}. */
   readonly #largest: number;
   readonly #texts = new Map<string, number>();
-  /** The progress that the original's charts make. It is computed when the first survivor needs it. */
+  /**
+   * All steps of the original's charts, and the chart states and context values that they reach, to tell whether a
+   * surviving mutant only gets stuck early. Computed on first use. `found` is undefined if that took too many states or
+   * too much memory.
+   */
   #progress: { readonly found: ChartProgress | undefined } | undefined;
 
   private constructor(ledger: CheckLedger, outcome: CheckOutcome, limits: SearchLimits) {
@@ -271,7 +278,7 @@ export class Original {
     }
   }
 
-  /** Searches a mutant until its budget of states or of data is used up. */
+  /** Searches a mutant until the search ends, or reaches its limit on states or on the growth of data. */
   *#search(
     model: Model,
     name: string,
@@ -337,8 +344,8 @@ export class Original {
   /**
    * Compares the runs of a surviving mutant with those of the original.
    *
-   * @param isOpen - True unless the protocol lists this mutant in `survivors`. Only then are its unreached milestones
-   * looked for.
+   * @param isOpen - True unless the protocol lists this mutant in `survivors`. Only then does this also look for chart
+   *   states and values that the original reaches and the mutant doesn't.
    */
   *#compare(
     outcome: CheckOutcome,
@@ -346,7 +353,8 @@ export class Original {
     isOpen: boolean,
   ): Pausable<MutantOutcome, StatesFound> {
     const searched = systemOf(outcome, { ...this.model, processes: outcome.model.processes });
-    // If only one search has dropped obsolete messages, their states differ for that reason.
+    // If only one search has dropped obsolete messages, the states would differ for that reason alone. Then compare two
+    // new systems that drop nothing.
     const drops = ({ stateSlots }: System) => stateSlots.obsolete !== undefined;
     const dropAlike = drops(this.#system) === drops(searched);
     const original = dropAlike ? this.#system : new System(this.model);
@@ -373,7 +381,10 @@ export class Original {
     return hasRepeats(this.result) && !this.result.bound ? comparedCopiesMax : undefined;
   }
 
-  /** The bound on the runs that are compared, if the original has one, has budgets, or has counters without an end. */
+  /**
+   * The bound on the length of the runs in which a mutant is compared with the original. Undefined unless the original
+   * was checked with a bound on runs or with budgets, or has counters that grow without end.
+   */
   get comparedRuns(): ComparedBounds['runs'] {
     const { bound, zones } = this.result;
     const hasCounters = zones !== undefined && zones.proved.length * zones.counters.length > 0;
@@ -383,7 +394,8 @@ export class Original {
   }
 
   /**
-   * The milestones of the original that a mutant never reaches. Empty unless the mutant is known only to stop progress.
+   * The chart states and context values that the original reaches and a mutant never does. Empty unless the mutant is
+   * known to only get stuck early: it takes no step that the original doesn't.
    */
   *#unreachedBy(mutant: System): Pausable<readonly Milestone[], StatesFound> {
     const options = {
@@ -426,8 +438,8 @@ export class Original {
   #onlyMattersIfExercised({ kind, role }: Mutant): boolean {
     if (kind === 'action' || kind === 'durable') return true;
     if (kind !== 'transition' && kind !== 'guard false') return false;
-    // In a parallel state, a transition that loses a conflict isn't exercised, but keeps the later ones from being
-    // tried.
+    // In a parallel state, a transition that conflicts with one in another region may never be taken, and still keep
+    // the later transitions for its event from being tried. So removing it can matter.
     const { chart } = this.model.processes.find((process) => process.role === role)!;
     return !nodesOf(chart).some(({ type }) => type === 'parallel');
   }
@@ -437,7 +449,7 @@ function hasWorkLeftOut({ properties }: SearchResult): boolean {
   return properties.some(({ scope }) => scope?.budgets !== undefined);
 }
 
-/** The properties that zones have decided, for all runs or within budgets. */
+/** The properties that the search with zones has decided, for all runs or within budgets. */
 function decidedByZones({ zones, properties }: SearchResult): readonly string[] {
   if (zones === undefined || zones.why !== undefined) return zones?.proved ?? [];
   const inBudgets = properties.filter(({ scope }) => scope?.budgets && !scope.grid);
@@ -448,13 +460,16 @@ function isHolding({ verdict, expected }: PropertyResult): boolean {
   return expected === 'holds' && (verdict === 'holds' || verdict === 'holds in bounds');
 }
 
-/** Whether a model was decided without visiting all copies of its messages. */
+/**
+ * Whether a model was decided without visiting every number of copies of its messages in flight, as by a covering
+ * search. The copies may then pile up without limit.
+ */
 function hasRepeats({ covering, obsolete, model }: SearchResult): boolean {
   const isInferred = obsolete?.kind === 'dropped' && obsolete.isInferred === true;
   return model.network.order === 'unordered' && (covering !== undefined || isInferred);
 }
 
-/** Runs the schedule of a check, and yields the number of states at each of its pauses. */
+/** Runs the searches of a check, and yields the number of states found at each pause. */
 function* search(
   model: Model,
   { statesMax, bytesMax, isPauseDue, isShortOfMemory = heapTest() }: SearchLimits,

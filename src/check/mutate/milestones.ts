@@ -20,13 +20,16 @@ export type Milestone = { readonly process: string } & (
   | { readonly kind: 'length' | 'size'; readonly key: string; readonly value: number }
 );
 
-/** All steps and milestones of the processes and monitors of a system, ignoring the messages in flight. */
+/**
+ * How far the charts of a system can get: all steps of its processes and monitors, and the chart states and context
+ * values (*milestones*) that the processes reach. Messages in flight are ignored.
+ */
 export interface ChartProgress {
   /**
    * A key for each step, made of the chart states before and after it. An initial state counts as a step from nothing.
    */
   readonly steps: ReadonlySet<string>;
-  /** The milestones that the processes reach, keyed by their JSON text, in breadth-first order. */
+  /** The chart states and context values that the processes reach, keyed by their JSON text, in breadth-first order. */
   readonly milestones: ReadonlyMap<string, Milestone>;
 }
 
@@ -36,14 +39,17 @@ interface ProgressOptions {
   readonly texts: Map<string, number>;
   readonly statesMax: number;
   readonly copiesMax: number | undefined;
-  /** The progress of another system. The search gives up at the first step that this other system doesn't have. */
+  /**
+   * The steps of another system, usually the original. The search gives up at the first step that this other system
+   * doesn't have.
+   */
   readonly within?: ChartProgress;
 }
 
 /**
- * Finds all steps and milestones of a system within its constraint.
+ * Finds all steps of a system's charts within its constraint, and the chart states and context values that they reach.
  *
- * @returns Undefined if there are too many states, or a step that isn't `within` the others.
+ * @returns Undefined if there are too many states, or a step that the system given as `within` doesn't have.
  *
  * Cost: one expansion of each reachable state.
  */
@@ -92,7 +98,8 @@ export function* progressOf(
 }
 
 /**
- * The milestones of the original that a mutant lacks, the best goal first: states before data, and late before early.
+ * The chart states and context values that the original reaches and a mutant doesn't. The best goal for a new
+ * `reachable` property comes first: chart states before values, and those reached late before those reached early.
  */
 export function unreachedBy(mutant: ChartProgress, original: ChartProgress): readonly Milestone[] {
   return [...original.milestones]
@@ -121,7 +128,7 @@ function isLiteral(value: unknown): value is string | number | boolean | null {
   return value === null || ['string', 'boolean'].includes(typeof value) || Number.isFinite(value);
 }
 
-/** The paths to the leaves of a state value. */
+/** The paths to the active leaf states in an XState state value, such as `['working', 'voting']`. */
 function pathsIn(active: unknown): readonly (readonly string[])[] {
   if (!isRecord(active)) return [[String(active)]];
   return Object.entries(active).flatMap(([key, inside]) => {

@@ -53,7 +53,8 @@ export async function inSlices<Result>(
 }
 
 /**
- * Creates the function with which a worker checks mutants. The function caches the checked original of the latest size.
+ * Creates the function with which a worker checks mutants. The function caches the check of the unchanged model, for
+ * the size that was last asked for.
  */
 export function mutantJudge(
   protocol: Protocol,
@@ -78,7 +79,7 @@ export function mutantJudge(
     const mutant = mutants.find(
       ({ name, says }) => name === task.mutant?.name && says === task.mutant.says,
     );
-    // With less memory, the search of the original may have ended early.
+    // A worker has less memory, so its search of the original may have ended early. It then can't judge the mutant.
     if (mutant === undefined || original.result.ending !== 'complete') return undefined;
     const work = original.judge({ ...mutant, allowed: task.mutant?.allowed }, properties, survives);
     const judged = await inSlices(work, slices);

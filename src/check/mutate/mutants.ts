@@ -17,7 +17,10 @@ export interface Mutant {
   readonly kind: MutantKind;
   /** The change in the words of the chart: `action logYes removed (transition on chooseYes in working.voting)`. */
   readonly says: string;
-  /** The state or transition that is changed, as coverage names it. Undefined for the root and for other changes. */
+  /**
+   * The state or transition that is changed, as the coverage report names it. Undefined for the chart's root state, and
+   * for a change that isn't in a single state or transition, such as a forgotten durable key.
+   */
   readonly part: string | undefined;
   /** The change of the role's chart, as a mutation declares it. */
   readonly chart?: ChartPatch;
@@ -212,7 +215,8 @@ function withoutActions(place: Place, written: unknown, key?: string): readonly 
 }
 
 function actionText(action: unknown): string {
-  // The code of `send`, `reply` and `broadcast` is Faultline's own. The author has written the message.
+  // For `send`, `reply` and `broadcast`, the action's code is Faultline's own. So describe the action by its message,
+  // which the user has written.
   const { event = action } = action as { readonly event?: unknown };
   const message = typeof event === 'function' ? expressionsOf(event)?.at(-1) : undefined;
   if (message === undefined) return effectText(action, codeText);

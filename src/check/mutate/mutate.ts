@@ -61,7 +61,10 @@ export interface MutateOptions
    * declared after the first size.
    */
   readonly retrySizes?: readonly string[] | undefined;
-  /** Called regularly from the first retry on. If it returns true, the retries end. */
+  /**
+   * Called regularly once survivors are being checked again at further sizes. If it returns true, these further checks
+   * end.
+   */
   readonly isOutOfTime?: (() => boolean) | undefined;
 }
 
@@ -118,7 +121,7 @@ export interface MutateResult {
    * One entry for each further size at which surviving mutants were checked again. Empty if there was nothing to retry.
    */
   readonly retries: readonly Retry[];
-  /** The number of local steps that searches took over from earlier ones. */
+  /** How many local steps the searches of mutants have reused from earlier searches, instead of computing them. */
   readonly stepsReused: number;
   /** Present if survivors were only compared with the original up to this many copies of each message. @internal */
   readonly comparedCopiesMax?: number | undefined;
@@ -272,7 +275,8 @@ class MutateRun {
       Entry,
       { idle: readonly string[]; judgment: PendingResult<Judged | undefined> }
     >();
-    // The later mutants start as if no earlier one gave a property its first catch. If one does, they start again.
+    // Start all remaining mutants at once, each against the properties that have caught nothing so far. If an earlier
+    // mutant is then caught by one of these, the later ones restart without that property.
     const startAll = (entries: readonly Entry[]) => {
       for (const entry of entries) {
         const idle = idleIn(entry);
@@ -505,7 +509,11 @@ function requireProperty({ protocol }: Model, properties: readonly string[]): vo
   );
 }
 
-/** @throws FaultlineError `FL410` for an unknown name. */
+/**
+ * Selects the mutants with these names, or all if no names are given.
+ *
+ * @throws FaultlineError `FL410` for an unknown name.
+ */
 function chosen(all: readonly Mutant[], names: readonly string[] | undefined): readonly Mutant[] {
   const known = all.map(({ name }) => name);
   const unknown = names?.find((name) => !known.includes(name));
@@ -520,7 +528,7 @@ function chosen(all: readonly Mutant[], names: readonly string[] | undefined): r
 /**
  * The reason for each survivor that the protocol allows.
  *
- * @throws FaultlineError `FL108` for a declaration of another shape.
+ * @throws FaultlineError `FL108` if `survivors` isn't a list of `{ because, mutants }`.
  */
 function reasonsIn({ survivors = [] }: Protocol): ReadonlyMap<string, string> {
   const isGroup = (one: unknown) =>

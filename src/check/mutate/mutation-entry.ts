@@ -35,7 +35,10 @@ export function mutationName({ name }: Pick<MutantResult, 'name'>): string {
   return name.replaceAll('*', 'any').replaceAll(/[^\w-]+/g, '-');
 }
 
-/** Writes a property that fails if a milestone can't be reached, as TypeScript for the `properties` of a protocol. */
+/**
+ * Writes a property that fails if a process's chart state or context value (a `Milestone`) can't be reached, as
+ * TypeScript for the `properties` of a protocol.
+ */
 export function milestoneProperty(milestone: Milestone): string {
   const process = `view.process(${codeOf(milestone.process)})`;
   const about =
@@ -54,7 +57,9 @@ export function milestoneProperty(milestone: Milestone): string {
   return `${name.join('')}: reachable(${says}, (view) => ${read} === ${codeOf(value)}),`;
 }
 
-/** A milestone without its process: `working.done`, `count = 3`, `log.length = 2`. */
+/**
+ * Describes a chart state or context value without naming its process: `working.done`, `count = 3`, `log.length = 2`.
+ */
 export function milestoneText(milestone: Milestone): string {
   if (milestone.kind === 'state') return milestone.path.join('.');
   const { kind, key, value } = milestone;

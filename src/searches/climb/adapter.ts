@@ -1,8 +1,9 @@
 /**
  * The climb as a search that takes turns with the others.
  *
- * Proves: only what a trace shows, which is a violation or a witness. A number that keeps growing and a wait that
- * doesn't end are evidence, not proof. If the climb finds nothing, a violation may still lie beyond the bound.
+ * Proves: only what a trace shows, which is a violation or a witness. A number that keeps growing, or a long run that
+ * never reaches a liveness goal, is evidence, not proof. If the climb finds nothing, a violation may still lie beyond
+ * the bound.
  * Rests on: the replay of each trace through XState. The evidence rests on limits of work, which is counted and not
  * timed.
  */
@@ -41,7 +42,8 @@ interface ClimbContext {
   /** Whether the check has run so long that the climb should also try to raise numbers that rise only rarely. */
   readonly isLate: () => boolean;
   /**
-   * Whether the verdicts hold only within a bound, so that they depend on what the climb has seen beyond that bound.
+   * Whether the check's verdicts hold only within a bound. They then depend on what the climb has seen beyond that
+   * bound.
    */
   readonly isJudging: () => boolean;
 }
@@ -143,7 +145,8 @@ export class ClimbSearch implements SlicedSearch {
 
   /**
    * Returns undefined, because the climb proves nothing. If the check ends early, this method queues the traces found
-   * so far for `newTraces`, without shortening them. After an interrupt, it skips long traces, which are slow to build.
+   * so far for `newTraces` to return, without shortening them. After an interrupt, it skips long traces, which are slow
+   * to build.
    */
   outcome(ending?: SearchOutcome['ending']): undefined {
     const open = ending === undefined || ending === 'stopped' ? [] : this.#context.open();
@@ -181,7 +184,7 @@ export function climbForWaits(
 ): Climb | undefined {
   const waiting = properties.filter(({ cutOff }) => cutOff?.suspects !== undefined);
   if (waiting.length === 0) return undefined;
-  // Remove the horizon, because time stops there, which would end every wait for a goal.
+  // Remove the horizon: time stops there, so no run could be kept from a liveness goal beyond it.
   const { horizon, ...time } = model.time;
   const asked = Object.fromEntries(waiting.map(({ name }) => [name, model.properties[name]!]));
   return new Climb(
@@ -208,7 +211,8 @@ export function entriesOfClimb(climb: Climb): Ledger {
       : "a long, fair run doesn't reach the goal, which looks like a livelock, unless it is an even longer job";
     return { kind: 'suspicion', property, by: 'climb', within: {}, notes: { why, cutOff } };
   });
-  // If the constraint has stopped a run, any higher threshold may lie outside the model.
+  // If a run has left the constraint or the user's bound, a threshold that the climb hasn't reached may be unreachable
+  // in the model. So report every threshold as reached.
   const reached = climb.reach.map((one) => Math.abs(one.most));
   const most = climb.runs.hasLeftBounds ? Infinity : Math.max(0, ...reached);
   return [...livelocks, { kind: 'fact', fact: { kind: 'climbed', most } }];

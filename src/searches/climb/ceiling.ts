@@ -1,20 +1,27 @@
-/** Tells a number that keeps growing from one that has a ceiling, by raising the number as far as the work allows. */
+/**
+ * Tells a number in the states that keeps growing, such as an id, from one that stops at a maximum (its *ceiling*),
+ * such as a count of retries. It does so with runs that raise the number as far as the work allows.
+ */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { Climber } from './climber.ts';
 import { cheapestOf, type RecordHistory, type MeasureHistory } from './record-histories.ts';
 import { sizeMax } from './checked-runs.ts';
 
-/** A number that has set this many records probably keeps growing: few finite models count so far. */
+/** A number that has reached a new highest value this often probably keeps growing: few finite models count so far. */
 export const manyRecords = 64;
-/** A number that still rises counts as growing once its records and the work spent on it reach any of these rows. */
+/**
+ * A number that still rises counts as growing without limit once it meets one of these rows: it has reached a new
+ * highest value `records` times, and `work` has been spent on raising it.
+ */
 const growthCriteria = [
   { records: 1024, work: 0 },
   { records: manyRecords, work: 150_000 },
   { records: 0, work: 1_500_000 },
 ];
 /**
- * How far a number that counts as growing is still raised, in case it has a high ceiling such as 2^12 or 2^16. It gets
- * at least `workMin`, and more if it can reach the target number of records within `workMax` and `bytesMax`.
+ * How far the climb still raises a number that seems to grow without limit, in case it stops at a high maximum such as
+ * 2^12 or 2^16. The climb spends at least `workMin`, and more if the number can reach a new highest value `records`
+ * times within `workMax` and `bytesMax`. `narrow` applies to models with few states at each depth.
  */
 const followed = {
   workMin: 500_000,
@@ -22,20 +29,28 @@ const followed = {
   wide: { records: 5100, workMax: 2_500_000 },
   narrow: { records: 66_000, workMax: 14_000_000 },
 };
-/** A number above this value is about to overflow, so it counts as growing even after few records. */
+/** A number above this value is about to overflow, so it counts as growing even if it has risen only a few times. */
 const hugeValue = 1e300;
 
-/** A huge value or state only counts as growth after more than this many records. It may otherwise be a constant. */
+/**
+ * A huge number or state only counts as growth if the number has reached a new highest value more than this many times.
+ * Otherwise, the number may be a huge constant.
+ */
 const overflowRecordsMax = 3;
-/** A number rises slowly if each record takes this many times the steps that a try usually waits for one. */
+/**
+ * A number counts as rising slowly if each new highest value takes, on average, this many times `Climber.patience`, the
+ * steps after which a run usually gives up on raising a number.
+ */
 const slowFactor = 4;
 
 /**
- * Raises one number at a time, the `leader`, until that number stops at a ceiling or counts as growing without limit.
+ * Takes runs that raise one number in the states at a time, such as a count of retries, until that number stops at a
+ * maximum (its *ceiling*) or counts as growing without limit.
  */
 export class CeilingSearch {
   /**
-   * The history of the number that seems to grow without limit. Reset to undefined if the number meets a ceiling later.
+   * The record history of the number that seems to grow without limit. Reset to undefined if the number later stops at
+   * a maximum.
    */
   growing: MeasureHistory | undefined;
   readonly #climber: Climber;
@@ -43,26 +58,34 @@ export class CeilingSearch {
   #leader: { readonly history: MeasureHistory; work: number } | undefined;
   #hasRoom = true;
 
-  /** @param isNarrow - Whether the model has few states at each depth. Its numbers are then raised much further. */
+  /**
+   * @param isNarrow - Whether the model has few states at each depth. A search could then finish even if a number
+   *   counts very far, so numbers are raised much further.
+   */
   constructor(climber: Climber, isNarrow = false) {
     this.#climber = climber;
     this.#goal = followed[isNarrow ? 'narrow' : 'wide'];
   }
 
-  /** Whether a number is being raised that has neither met a ceiling nor risen far enough to count as growing. */
+  /**
+   * Whether a number is being raised that has neither stopped at a maximum nor risen far enough to count as growing.
+   */
   get isRising(): boolean {
     return this.#leader !== undefined && this.#leader.history !== this.growing;
   }
 
-  /** The history of the number that counts as growing, or else of the number being raised if it has `manyRecords`. */
+  /**
+   * The record history of the number that counts as growing without limit. If there is none, that of the number being
+   * raised, provided that it has reached a new highest value `manyRecords` times.
+   */
   get risen(): MeasureHistory | undefined {
     const { history } = this.#leader ?? {};
     return this.growing ?? (history && history.records.length >= manyRecords ? history : undefined);
   }
 
   /**
-   * Whether the number being raised already counts as growing, but is cheap enough to raise further in search of a
-   * ceiling.
+   * Whether the number being raised already counts as growing, but is cheap enough to raise further to see whether it
+   * stops at a high maximum.
    */
   get isFollowing(): boolean {
     const { history, work = 0 } = this.#leader ?? {};
@@ -85,8 +108,8 @@ export class CeilingSearch {
   }
 
   /**
-   * Chooses the number to raise next. The data of a chart comes first, because messages often grow only as copies of
-   * that data.
+   * Chooses the number to raise next. Numbers in a chart's context come before those in messages, because messages
+   * often grow only as copies of that data.
    */
   chooseLeader(histories: readonly MeasureHistory[]): void {
     const isOpen = (one: RecordHistory) =>
@@ -99,13 +122,17 @@ export class CeilingSearch {
     if (rankMax === 0) return;
     const history = cheapestOf(
       histories.filter((one) => rankOf(one) < rankMax && isOpen(one)),
-      // The source decides first, then whether the runs are undisturbed, then the number of records.
+      // Prefer numbers in a chart's data to those in messages, then runs without faults or held-back steps, then the
+      // number that has risen most often.
       (one) => 2 * rankOf(one) + Number(one.isDisturbed) + 1 / one.records.length,
     );
     if (history !== undefined) this.#leader = { history, work: 0 };
   }
 
-  /** Allows longer tries for the numbers whose records lie many steps apart, and forgets their failed tries. */
+  /**
+   * Finds the numbers that rise only once in many steps, such as a count of finished jobs. Allows longer runs to raise
+   * them, and resets their counts of failed attempts.
+   */
   admitSlow(): void {
     const { histories, patience } = this.#climber;
     for (const history of histories.all) {

@@ -40,29 +40,38 @@ export interface LinkedRun {
   /** The number of timeouts and stimuli in the run. */
   readonly events: number;
   readonly ticks: number;
-  /** Whether the run has left the constraint or the user's bound. Only a wait for a goal is followed there. */
+  /**
+   * Whether the run has left the constraint or the user's bound. Beyond those, a run only goes on to see whether it
+   * ever reaches a liveness goal.
+   */
   readonly isOutside: boolean;
   /** For each liveness property in `CheckedRuns.goals`, the states that its automaton can be in after this run. */
   readonly automatonStates: readonly (readonly number[])[];
   readonly disturbance: Disturbance | undefined;
-  /** For each measure, how often its value has fallen since the value last rose. */
+  /** For each number in the data, how often it has fallen since it last rose. This reveals countdowns. */
   falls: ReadonlyMap<Measure, number>;
   wait: GoalWait | undefined;
 }
 
 /** How a run departs from normal operation: it has taken a fault that has a budget, or it holds some steps back. */
 export interface Disturbance {
-  /** Runs compete for records only with those whose disturbance has the same name. */
+  /**
+   * Describes the disturbance, such as `crash server`. Whether a run has raised a number to a new highest value is
+   * judged only among the runs whose disturbance has the same name.
+   */
   readonly name: string;
-  /** The state in which the disturbance began. The records of the run count the rise of a number since that state. */
+  /**
+   * The state in which the fault occurred or the holding back began. For this run, only the rise of a number since that
+   * state counts, and not its absolute value.
+   */
   readonly since: Int32Array;
   readonly fault?: Action['kind'];
   readonly isHeld?: (step: SystemStep) => boolean;
-  /** The disturbance that remains once the held steps are released, such as an earlier fault. */
+  /** The disturbance that remains once the run stops holding steps back, such as an earlier fault. */
   readonly released?: Disturbance | undefined;
 }
 
-/** A counterexample or witness of a property, by name, or an error in the spec. */
+/** A run of the climb that violates or witnesses a property, or that meets an error in the spec. */
 export interface ClimbFinding {
   readonly about: string | FaultlineError;
   readonly end: LinkedRun;
@@ -80,7 +89,7 @@ export interface ActionHashes {
 
 /** Which steps the runs may take, and what they check. */
 interface RunRules {
-  /** Present if the system has only a sample of the stimuli. */
+  /** Present if processes offer only a sample of their stimuli, such as edits of 3 out of 300 rows. */
   readonly stimuli?: SampledStimuli;
   /** Limits the timeouts and stimuli of a run. */
   readonly eventsMax?: number | undefined;
@@ -94,8 +103,8 @@ interface RunRules {
 export const sizeMax = 50_000;
 
 /**
- * The cached results of local steps are dropped when their directory exceeds this size. The directory grows with the
- * messages times the local states, and a long run passes each state only once.
+ * The cached results of local steps are dropped when the table that indexes them exceeds this many bytes. That table
+ * grows with the messages times the local states, and a long run passes each state only once.
  */
 const directoryBytesMax = 2 ** 24;
 
@@ -111,9 +120,12 @@ const workPer = {
 };
 /** A message in flight adds this much to the size of a state, because each message is a step to check. */
 const messageSize = 20;
-/** A state that gets too large within fewer fair rounds than this is no sign of an endless wait. */
+/**
+ * A run that is kept from a liveness goal ends when its state gets too large. That only suggests a livelock if the run
+ * has lasted at least this many fair rounds.
+ */
 const unfinishedRoundsMin = 3;
-/** Stored deadlines that are at least this many ticks away make no difference to the kind of a state. */
+/** When `kindOf` groups similar states, all stored deadlines that are at least this many ticks away count as equal. */
 const nearTicksMax = 8;
 
 /** Extends runs by single steps, and checks the properties in every step that they could take. */
@@ -124,8 +136,8 @@ export class CheckedRuns {
   /** The first finding about each property, and the first error. */
   readonly findings: ClimbFinding[] = [];
   /**
-   * For each liveness property, a run that still waits for the goal but can't be followed further: it may stay forever
-   * outside the user's bounds, meets an error, or has too large a state.
+   * For each liveness property, a run that hasn't reached the goal but can't be continued: it may stay forever outside
+   * the user's bounds, meets an error, or has too large a state.
    */
   readonly unfinished = new Map<RunGoal, LinkedRun>();
   stepCount = 0;
@@ -146,7 +158,8 @@ export class CheckedRuns {
   readonly #shapes = new Map<number, Words>();
   readonly #found = new Set<string | typeof FaultlineError>();
   /**
-   * The kinds of states without a timer or a delivery that `#isNewlyQuiet` has seen, so that each is tested only once.
+   * Hashes of the states without a pending timer or message that `#isNewlyQuiet` has seen. States that differ only in
+   * their numbers have the same hash, so only one of them gets the costly test.
    */
   readonly #quietKinds = new Set<number>();
 
@@ -186,7 +199,7 @@ export class CheckedRuns {
     );
   }
 
-  /** The runs without a step, in the order of the initial states. */
+  /** For each initial state, the run that consists of only that state. */
   starts(): readonly (LinkedRun | undefined)[] {
     return initialStates(this.system).map((slots) => this.extend(undefined, { id: -1, slots }));
   }
@@ -234,7 +247,8 @@ export class CheckedRuns {
     const system = this.system;
     const stepper = this.#stepper;
     this.stepCount += 1;
-    // One round can be drawn out until the state is huge. A huge state in the first rounds says nothing about the wait.
+    // A run can inflate its state by putting off the end of a single fair round. So a huge state within the first fair
+    // rounds is no sign of a livelock.
     const size = this.sizeOf(run);
     if (size > sizeMax)
       return (run.wait?.rounds ?? 0) < unfinishedRoundsMin ? [] : this.#giveUp(run);
@@ -274,8 +288,9 @@ export class CheckedRuns {
   }
 
   /**
-   * Like {@link stepsFrom}, but a new local state that offers many stimuli only gets the one that `focus` selects. That
-   * choice is cached, so later runs through the same local state lack the other stimuli too.
+   * Like {@link stepsFrom}, but if a process offers many stimuli in a local state that is new, only the stimulus that
+   * `focus` selects is listed. That choice is cached, so later runs through the same local state lack the other stimuli
+   * too.
    */
   focusedSteps(run: LinkedRun, focus: Focus | undefined): readonly SystemStep[] {
     const stimuli = this.#stimuli;
@@ -288,7 +303,10 @@ export class CheckedRuns {
     }
   }
 
-  /** Whether a run may wait for many ticks in one step, because no bound and no goal notices the ticks in between. */
+  /**
+   * Whether a run may let many ticks pass in one step, because no bound and no liveness property notices the ticks in
+   * between.
+   */
   get mayStretch(): boolean {
     const { system, goals } = this;
     const { isTimed, isTimerRead } = system.stateSlots;
@@ -298,7 +316,10 @@ export class CheckedRuns {
     return isTimed && !isBounded && !isTimerRead && !goals.some(notices);
   }
 
-  /** A step that waits until the last tick before the next timeout, if the wait has at least `ticksMin` ticks. */
+  /**
+   * A single step that skips to the last tick before the next timeout. Undefined if that skips fewer than `ticksMin`
+   * ticks, or if the model doesn't allow skipping.
+   */
   stretchFrom({ slots }: LinkedRun, ticksMin = 2): SystemStep | undefined {
     const { stateSlots } = this.system;
     const left = stateSlots.processes.flatMap((table, slot) => [
@@ -320,7 +341,10 @@ export class CheckedRuns {
     return [];
   }
 
-  /** Checks whether a run may end here: in a deadlock, or while it waits for a goal. */
+  /**
+   * Reports a run whose last state is a deadlock, or in which the run may stay forever without reaching a liveness
+   * goal.
+   */
   #checkEnd(run: LinkedRun, all: readonly SystemStep[]): void {
     const { system } = this;
     const steps = this.#isNewlyQuiet(run, all)
@@ -371,8 +395,9 @@ export class CheckedRuns {
   }
 
   /**
-   * Whether a run has reached a new kind of state without a timer or a delivery, in a model with clocks. Every tick
-   * changes such a state, so only a costly test with aging times can tell whether anything else will ever happen.
+   * Whether a run, in a model with clocks, has reached a state with no pending timer or delivery that is unlike the
+   * earlier such states. Every tick changes such a state, so only a costly test with aging times can tell whether
+   * anything else will ever happen.
    */
   #isNewlyQuiet(run: LinkedRun, steps: readonly SystemStep[]): boolean {
     if (!hasClocks(this.#model) || steps.some(({ action }) => action.kind === 'deliver'))
@@ -391,7 +416,9 @@ export class CheckedRuns {
     return true;
   }
 
-  /** Reports a run if it violates a goal by repeating its steps from `cycleStart` on. */
+  /**
+   * Reports a counterexample if repeating the run's steps from `cycleStart` on forever violates the liveness property.
+   */
   checkCycle({ name }: RunGoal, run: LinkedRun, cycleStart: number): void {
     const lasso = { ...this.#pathOf(run), cycleStart };
     const cycle = violatingCycle(this.system, name, this.#model.properties[name]!, lasso);
@@ -451,14 +478,18 @@ export class CheckedRuns {
     const hadIds = words.areIds;
     const shape = combinedHash(type, words.numberOf(actionShape(action)));
     if (action.kind === 'stimulus') this.#types.set(shape, action.event.type);
-    // The payloads of this type have turned out to be ids, so the cached shapes are outdated.
+    // The payloads of this type of action have turned out to contain ids. `shape` ignores ids, so the cached hashes are
+    // outdated.
     if (words.areIds && !hadIds) this.#hashes.length = 0;
     const hashes = { type, shape };
     this.#hashes[id] = hashes;
     return hashes;
   }
 
-  /** A hash that is the same for states that differ only in their numbers, and in deadlines that aren't near. */
+  /**
+   * A hash that groups similar states. It is equal for states that differ only in their numbers, and in deadlines that
+   * are at least `nearTicksMax` ticks away.
+   */
   kindOf({ slots, automatonStates, ticks }: LinkedRun): number {
     const { time } = this.#model;
     let kind = 0;
@@ -483,7 +514,7 @@ export class CheckedRuns {
     return this.dataSizeOf(run) + messageSize * this.inFlight(run);
   }
 
-  /** The number of values in the charts of the last state. */
+  /** The number of values in the contexts of all charts, in a run's last state. */
   dataSizeOf({ slots }: LinkedRun): number {
     let size = 0;
     for (let slot = 0; slot < slots.length; slot += 1)
@@ -491,7 +522,7 @@ export class CheckedRuns {
     return size;
   }
 
-  /** The number of messages in the last state. */
+  /** The number of messages in flight in a run's last state. */
   inFlight({ slots }: LinkedRun): number {
     let count = 0;
     for (let slot = 0; slot < slots.length; slot += 1)

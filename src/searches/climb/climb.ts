@@ -1,5 +1,6 @@
 /**
- * The main loop of the climb, which divides the work among its tasks. See `docs/how-it-works/12-choosing-searches.md`.
+ * The main loop of the climb, which divides the work among tasks such as raising numbers and looking for livelocks. See
+ * `docs/how-it-works/12-choosing-searches.md`.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { comesBeforeTick } from '../../engine/verdict/time.ts';
@@ -28,11 +29,14 @@ import { sourcesOf } from './growth-sources.ts';
 export interface ClimbOptions {
   /** Limits the climb to one purpose. By default, a climb looks for growth, livelocks and all other violations. */
   readonly only?: 'growth' | 'livelocks' | undefined;
-  /** The only field to raise, such as `log of server`. */
+  /** If set, the climb only tries to make this field of a context grow, such as `log of server`. */
   readonly field?: string;
   /** The maximum number of timeouts and stimuli in a run. */
   readonly eventsMax?: number | undefined;
-  /** Whether the model has few states at each depth, so that a search could finish even with a high ceiling. */
+  /**
+   * Whether the model has few states at each depth, so that a search could finish even if a number counts into the
+   * thousands.
+   */
   readonly isNarrow?: boolean;
 }
 
@@ -40,24 +44,25 @@ export interface ClimbOptions {
 const workFor = {
   whole: 6_000_000,
   /**
-   * The limit for a climb that only looks for livelocks. Also the work after which a climb without a rising number is
-   * flat.
+   * The limit for a climb that only looks for livelocks. Also, if no number has risen far after this much work, the
+   * climb reports that nothing grows (`isFlat`).
    */
   flat: 300_000,
   /**
-   * Extra work after the limit `whole`, to explore the highest values of numbers that have stopped at a low ceiling.
+   * Extra work after the limit `whole`, to explore the states in which a number is at a low maximum, such as the last
+   * of 12 retries.
    */
   lowCeilings: 1_000_000,
 };
 /**
- * Only this part of an urgent task's work counts toward the task's share and the climb's limit. Such a task may be near
- * an answer.
+ * A task of the climb is urgent if it may be near an answer, such as one that raises a number that keeps rising. Only
+ * this fraction of its work counts toward the task's share and the climb's limit.
  */
 const urgentFactor = 0.2;
 
 /**
- * The maximum number of times that the climb repeats the run to a far threshold while an early message is still in
- * flight.
+ * For each threshold, how often the climb repeats the stimuli that lead to it while a message from the start of the run
+ * is still in flight. See `#overtake`.
  */
 const overtakingsMax = 6;
 
@@ -67,28 +72,42 @@ const durationTicksMax = 4096;
 /** When the climb lets time pass, it allows this many steps per tick, for the steps that must come before a tick. */
 const stepsPerTickMax = 4;
 
-/** The work charged for each turn of a task, so that a task that finds nothing to do doesn't keep its turn forever. */
+/**
+ * The work charged each time a task of the climb is run, so that a task that finds nothing to do isn't chosen forever.
+ */
 const workPerTurn = 20;
 /** The work charged to a region that has no state to continue from, so that other regions get their turn. */
 const emptyRegionWork = 1000;
-/** The chance that a run holds some steps back, when it explores near the start or approaches a threshold again. */
+/**
+ * The chance that a run holds some steps back, such as the delivery of one message: `nearStart` for random runs before
+ * any threshold, `onApproach` for runs that repeat the steps to a threshold.
+ */
 const holdChance = { nearStart: 0.4, onApproach: 0.3 };
-/** Fault runs from the records of a run that is already disturbed get this many times less work. */
+/**
+ * `#tryFaultsFromRecord` injects faults into runs that have raised a number far. Runs that already have a fault or
+ * held-back steps get this many times less of that work.
+ */
 const disturbedFaultRunCost = 6;
-/** Every other fault run starts from one of this many latest records. */
+/** Every second run of `#tryFaultsFromRecord` starts where a number has one of its highest values: one of this many. */
 const latestRecordsCount = 3;
-/** The number of short random runs that follow each new approach to a threshold. */
+/** After a run has repeated the steps that lead to a threshold, this many short random runs start from its end. */
 const runsAfterApproach = 3;
-/** A message or fault counts as early if it occurs in a run shorter than this. */
+/**
+ * `#overtake` starts from a run with fewer steps than this, in which a message is in flight or a fault has occurred.
+ */
 const earlyStepsMax = 10;
 /**
- * A threshold counts as reached by stimuli alone if more than this share of the steps to it are stimuli or timeouts.
+ * A threshold counts as reached by stimuli alone if more than this share of the steps that lead to the threshold are
+ * stimuli or timeouts.
  */
 const eventShareMin = 0.9;
-/** After more than this many failed tries in a row, a number is treated as being at its ceiling. */
+/** After more than this many runs in a row have failed to raise a number, the number is taken to be at its maximum. */
 const failuresAtCeiling = 3;
 
-/** One activity of the climb. The tasks that are due get work in proportion to their shares. */
+/**
+ * One activity of the climb, such as raising a number or looking for a livelock. The tasks that are due get work in
+ * proportion to their shares.
+ */
 interface Task {
   readonly share: number;
   readonly once: () => Pausable<unknown>;
@@ -97,8 +116,9 @@ interface Task {
 }
 
 /**
- * Looks beyond the bound of a search, with short random runs that go on from the states that have set a record. It
- * finds growth, bugs behind thresholds, and livelocks in which no state repeats. It proves nothing: see ADR 33.
+ * Looks beyond the bound of a search, with short random runs that go on from the states in which a number, such as the
+ * length of a log, was higher than ever before. It finds growth, bugs behind thresholds, and livelocks in which no
+ * state repeats. It proves nothing: see ADR 33.
  *
  * The result is the same each time, and doesn't depend on when the caller pauses.
  */
@@ -127,7 +147,8 @@ export class Climb {
     // Aging only serves to merge states, which single runs don't need.
     const ageless = { ...model, ...(model.clocks && { clocks: {} }), properties };
     const stimuli = new SampledStimuli(ageless);
-    // The main search already repeats the first steps to check that they are pure, so the climb skips that check.
+    // The main search already computes the first local steps twice to check that the charts are pure, so the climb
+    // skips that check.
     const system = new System(stimuli.model, { recheckFirst: 0 });
     this.runs = new CheckedRuns(system, { eventsMax, stimuli });
     this.#climber = new Climber(this.runs);
@@ -229,14 +250,17 @@ export class Climb {
     return !this.#tasks.some(({ isDue }) => isDue());
   }
 
-  /** Whether the climb has done the work `workFor.flat` without finding a number that rises far or a wait to follow. */
+  /**
+   * Whether nothing seems to grow: after the work `workFor.flat`, no number has risen far, and no run is being kept
+   * from a liveness goal.
+   */
   get isFlat(): boolean {
     const isWaiting = this.#waits.some(({ isOpen, isBusy }) => isOpen && isBusy);
     if (this.work < workFor.flat || isWaiting || this.#undelayed) return false;
     return !this.#histories.some(({ isHigh }) => isHigh);
   }
 
-  /** The number or length that keeps growing. Undefined again if the climb finds its ceiling later. */
+  /** The number or length that keeps growing. Undefined again if the climb later finds that it stops at a maximum. */
   get growth(): ConfirmedGrowth | undefined {
     return this.#growthOf(this.#ceiling.growing);
   }
@@ -256,12 +280,15 @@ export class Climb {
     };
   }
 
-  /** Whether the climb is raising a number and will soon know if it keeps growing or has a ceiling. */
+  /** Whether the climb is raising a number and will soon know if it keeps growing or stops at a maximum. */
   get isRising(): boolean {
     return this.#ceiling.isRising;
   }
 
-  /** Whether the climb still looks for a ceiling of the number that keeps growing. */
+  /**
+   * Whether the climb is still raising the number that seems to grow without limit, to see whether it stops at a high
+   * maximum.
+   */
   get followsGrowth(): boolean {
     return this.#ceiling.isFollowing;
   }
@@ -282,13 +309,17 @@ export class Climb {
     return { what: measure.what, most: this.runs.measures.valueIn(top.run.slots, measure) };
   }
 
-  /** One round of a seemingly endless wait for the goal of this property, if the climb has found such a wait. */
+  /**
+   * If a long fair run has never reached the goal of this liveness property, a trace that ends with one typical
+   * repetition of that apparent livelock.
+   */
   livelockOf(name: string): CutOff | undefined {
     return this.#waits.find(({ goal }) => goal.name === name)?.found;
   }
 
   /**
-   * Makes the climb also continue the runs that were still waiting for a goal when they reached the bound of a search.
+   * Makes the climb also continue the runs that were still waiting for a liveness goal when they reached the bound of a
+   * search.
    */
   addSuspects(results: readonly PropertyResult[]): void {
     for (const { goal, suspects } of this.#waits)
@@ -297,20 +328,21 @@ export class Climb {
   }
 
   /**
-   * Also looks for growth in numbers that rise only once in hundreds of steps. The climb may not reach the ceiling of
-   * such a number.
+   * Also looks for growth in numbers that rise only once in hundreds of steps. Such a number may be reported as growing
+   * although it has a maximum, because the climb can't get that far.
    */
   admitSlowGrowth(): void {
     if (this.#ceiling.growing === undefined) this.#ceiling.admitSlow();
   }
 
-  /** Whether every property looks like a livelock, so that nothing can pass. */
+  /** Whether all properties are liveness properties with an apparent livelock, so that none of them can pass. */
   get hasOnlyLivelocks(): boolean {
     return this.#hasOnlyGoals && this.#waits.every(({ found }) => found);
   }
 
   /**
-   * Whether most tasks are suspended, because growth is known and an unusually long wait for a goal is being followed.
+   * Whether most tasks of the climb are suspended, so that the work goes to a run that has stayed away from a liveness
+   * goal for unusually long. That only happens once a growing number has been found.
    */
   get #isFocusedOnWait(): boolean {
     return (
@@ -335,7 +367,10 @@ export class Climb {
     return field === undefined ? all : all.filter(({ measure }) => measure.field === field);
   }
 
-  /** Takes a short random run from a rarely visited kind of state. In the start region, some runs hold steps back. */
+  /**
+   * Takes a short random run from a state that is unlike those visited often. In the region before any threshold, some
+   * runs hold steps back, such as the delivery of one message.
+   */
   *#explore(region: Region = this.#climber.regions.leastExplored()): Pausable<void> {
     const { random, regions, strategies } = this.#climber;
     const drawn = region.draw(random);
@@ -355,8 +390,8 @@ export class Climb {
   }
 
   /**
-   * Takes a random run with faults from a record of a number that has risen far. The starting record alternates between
-   * the next one from the bottom and one of the latest.
+   * Takes a random run with faults, from a state in which a number that has risen far reached a new highest value.
+   * Calls alternate between going through all such states from the lowest value up, and picking one of the highest.
    */
   *#tryFaultsFromRecord(): Pausable<void> {
     const high = this.#histories.filter(
@@ -377,8 +412,8 @@ export class Climb {
   }
 
   /**
-   * Searches the states that follow without stimuli and faults, from behind a threshold or from a number's highest
-   * record.
+   * Searches what happens if no more stimuli and faults occur. It starts from a state after a threshold, or from the
+   * state in which a number is highest.
    */
   *#searchQuietlyFarOut(): Pausable<unknown> {
     const { random, regions } = this.#climber;
@@ -391,8 +426,8 @@ export class Climb {
   }
 
   /**
-   * Repeats the steps that led to a threshold from another state, such as one after an early fault or behind another
-   * threshold.
+   * Repeats the steps that led to a threshold, but starts from a different state, such as one after an early fault or
+   * after another threshold.
    */
   *#approachAgain(): Pausable<unknown> {
     const climber = this.#climber;
@@ -410,8 +445,8 @@ export class Climb {
   }
 
   /**
-   * Repeats the stimulus that led to a threshold while an early message is still in flight, or lost. This finds bugs in
-   * which a full batch overtakes that message.
+   * Repeats the stimulus that led to a threshold while a message from the start of the run is still in flight, or lost.
+   * This finds bugs in which a later message, such as a full batch, overtakes that message.
    */
   *#overtake(): Pausable<unknown> {
     const climber = this.#climber;
@@ -439,7 +474,10 @@ export class Climb {
     return yield* searchQuietly(climber, this.#waits, last);
   }
 
-  /** Extends a run by the steps that led to a threshold, for `factor` times as many steps. Returns the new run. */
+  /**
+   * Extends the run `start` by repeating the steps that led to the region's threshold, until it has added `factor`
+   * times as many steps as the threshold first took. Returns the extended run.
+   */
   *#approach(
     region: Region,
     start: LinkedRun,
@@ -455,7 +493,10 @@ export class Climb {
     return last;
   }
 
-  /** The far regions that a run reaches almost by stimuli alone, and on which `#overtake` still has tries left. */
+  /**
+   * The regions after distant thresholds that a run reaches almost by stimuli and timeouts alone, such as a batch of
+   * 100 requests. Only those that `#overtake` has tried fewer than `overtakingsMax` times.
+   */
   get #regionsToOvertake(): readonly Region[] {
     return this.#farRegions.filter(
       ({ overtakings, approach, depth }) =>
@@ -470,7 +511,8 @@ export class Climb {
   }
 
   /**
-   * The next run to pass to `probe`: one that has just crossed a threshold, or has filled a list with `items` items.
+   * The next run from whose end `probe` should search for bugs: one that has just crossed a threshold, or has filled a
+   * list to its maximum of `items` items.
    */
   get #unprobed(): readonly [key: object, run: LinkedRun, items?: number] | undefined {
     const isNew = (one: object) => !this.#probed.has(one);
@@ -496,8 +538,8 @@ export class Climb {
   }
 
   /**
-   * Explores what else can happen while a number stays at its ceiling: during the last attempt, or while a window is
-   * full.
+   * Explores what else can happen while a number stays at its maximum, such as while a client is on the last retry that
+   * it allows, or while a sender's window of unacknowledged messages is full.
    */
   #stayAtCeiling(tops: HighestRecords): Pausable<void> {
     const history = tops.leastExplored(
@@ -507,8 +549,8 @@ export class Climb {
   }
 
   /**
-   * The history of a number that may be a stored duration, and that the climb hasn't yet tried to raise by letting time
-   * pass.
+   * The record history of a number that may be a stored duration, and that the climb hasn't yet tried to raise by
+   * letting time pass.
    */
   get #undelayed(): MeasureHistory | undefined {
     const { clocks } = this.runs.system.stateSlots.model;
@@ -523,8 +565,9 @@ export class Climb {
   }
 
   /**
-   * Lets more and more time pass before the step that has set a record, for as long as that raises the record. No other
-   * try raises a duration that a process stores once, at the end of a job.
+   * Lets more and more time pass before the step that gave a number its highest value, for as long as the delay makes
+   * that value higher. Nothing else in the climb raises a duration that a process stores only once, such as
+   * `Date.now() - startedAt` at the end of a job.
    */
   *#delay(history: MeasureHistory): Pausable<void> {
     const { runs } = this;

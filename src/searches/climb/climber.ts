@@ -11,50 +11,67 @@ import { RunStrategies, type RunStrategy } from './run-strategies.ts';
 interface WalkOptions {
   /** Whether the run continues. It is called after each step. */
   readonly goesOn: (run: LinkedRun) => boolean;
-  /** The region that collects the run's new kinds of states. By default, the region of the start. */
+  /**
+   * The region in which the run's states are stored as starting points for later runs. By default, the region before
+   * any threshold.
+   */
   readonly region?: Region | undefined;
   /** Whether the run may take a fault that has a budget. By default it may, unless it holds steps back. */
   readonly mayUseFaultBudget?: boolean;
 }
 
 /**
- * No finite run proves "eventually always". So the climb stops following a wait once the goal has held for this many
- * steps.
+ * No finite run proves "eventually always". So a run that looks for a livelock gives up once the goal has held for this
+ * many steps.
  */
 const quietStepsMax = 2500;
 
-/** No single fair round, and no gap between two records of a slow number, is followed for more steps than this. */
+/**
+ * A run that looks for a livelock ends if one fair round takes this many steps.
+ *
+ * The limit also applies to a number that rises only rarely. A run that tries to raise it gets extra steps: twice as
+ * many as its previous rise took, but at most twice this limit.
+ */
 const roundStepsMax = 10 * quietStepsMax;
-/** The parts of `Climber.patience`, in steps. A long timeout counts as at most `ticksMax` ticks. */
+/**
+ * The terms of `Climber.patience`, the steps after which a run gives up on raising a number: a `base`, plus some steps
+ * per process, and per tick of the longest timeout. That timeout counts as at most `ticksMax` ticks.
+ */
 const patienceFor = { base: 12, process: 4, tick: 4, ticksMax: 1000 };
 /** The runs and searches of the climb let their caller pause after this many steps or states. */
 export const stepsPerPause = 8;
 /**
- * A run of `Climber.wander` gets up to `stepsMax` extra steps. A random fraction is raised to `exponent`, so most get
- * almost none.
+ * A short random run of `Climber.wander` gets up to `stepsMax` extra steps. Its share of them is a random fraction to
+ * the power of `exponent`, so most runs get almost none.
  */
 const extraSteps = { exponent: 16, stepsMax: 1000 };
-/** After many failures, a try to raise a number starts up to 2 ** backExponentMax records below the highest one. */
+/**
+ * The state with a number's highest value may be a dead end. So after many failures, a run that tries to raise the
+ * number starts at an earlier highest value, up to 2 ** backExponentMax rises back.
+ */
 const backExponentMax = 8;
 /**
- * After failures, a try may last longer: up to `Climber.patience` more steps for every `perUsual` failed tries, of
- * which at most `countMax` count.
+ * After runs have failed to raise a number, the next run may last longer: up to `Climber.patience` more steps for every
+ * `perUsual` failures. At most `countMax` failures count.
  */
 const longerAfterFailures = { perUsual: 8, countMax: 32 };
 /**
- * One try to raise a number ends after `base` new records plus `share` of the existing ones, and after at most `max`.
+ * A run that raises a number ends once the number has reached a new highest value `base` times, plus `share` of the
+ * times that it had before this run, but at most `max` times.
  */
 const recordsPerTry = { base: 8, share: 1 / 4, max: 64 };
-/** The chance that a try reuses the strategy that has raised its number fastest. */
+/** The chance that a run that tries to raise a number reuses the strategy that has raised this number fastest. */
 const bestStrategyChance = 0.75;
 /**
- * A random fraction selects a new strategy: below `repeatingBelow` it repeats recent steps, below `faultlessBelow` it
- * takes random steps without faults, and otherwise each step is a fault with `faultChance`.
+ * How a run that tries to raise a number gets a new strategy. A random fraction is drawn: below `repeatingBelow`, the
+ * run repeats its recent steps; below `faultlessBelow`, it takes random steps without faults; otherwise, each of its
+ * steps is a fault with `faultChance`.
  */
 const newStrategies = { repeatingBelow: 0.5, faultlessBelow: 0.9, faultChance: 0.4 };
 
 /**
- * Takes the short runs of a climb, and notes their records and their new kinds of states. Each method returns its work.
+ * Takes the short runs of a climb. It remembers where they raise a number to a new highest value or reach an unfamiliar
+ * state, so that later runs can start there. Each method that takes a run returns the work of that run.
  */
 export class Climber {
   readonly runs: CheckedRuns;
@@ -62,7 +79,7 @@ export class Climber {
   readonly strategies: RunStrategies;
   readonly histories: RecordHistories;
   readonly regions: Regions;
-  /** The runs without a step, in the order of the initial states. */
+  /** For each initial state, the run that consists of only that state. */
   readonly starts: readonly (LinkedRun | undefined)[];
 
   constructor(runs: CheckedRuns) {
@@ -71,13 +88,15 @@ export class Climber {
     this.histories = new RecordHistories(runs);
     this.regions = new Regions(runs, this.random);
     this.starts = runs.starts();
-    // Pass the index as the kind of state, so that initial states that differ only in a number are all kept.
+    // A region keeps one state for each key. Use the index as the key, so that initial states that differ only in a
+    // number are all kept.
     for (const [index, run] of this.starts.entries())
       if (run?.isOutside === false) this.regions.start.add(run, index);
   }
 
   /**
-   * The number of steps that a try waits for a new record before it gives up. It grows with the processes and timeouts.
+   * After this many steps without a new highest value, a run gives up on raising a number. The limit grows with the
+   * number of processes and the longest timeout.
    */
   get patience(): number {
     const { stateSlots } = this.runs.system;
@@ -112,7 +131,10 @@ export class Climber {
     }
   }
 
-  /** Takes a short run, perhaps with faults. Now and then, the run is long enough to work off a backlog. */
+  /**
+   * Takes a short run, perhaps with faults. Now and then, the run is long enough for the processes to empty a long
+   * queue.
+   */
   wander(start: LinkedRun, { region, goesOn }: Partial<WalkOptions> = {}): Pausable<number> {
     const { random } = this;
     const strategy = this.strategies.wandering();
@@ -127,12 +149,13 @@ export class Climber {
   }
 
   /**
-   * Takes one run that tries to set new records of a number. The highest record may be a dead end, so the more tries
-   * have failed, the earlier the record from which the run starts.
+   * Takes one run that tries to raise a number above its highest value so far. The state with that value may be a dead
+   * end, so the more runs have failed, the lower the value from which this run starts.
    *
-   * @param kind - What the history counts. With `measure`, all runs of the climb add to the history. With `copy` (a
-   * temporary history of a measure) and `wait` (fair rounds without a goal), only this method's runs do. A `copy` run
-   * ends where its value is `-Infinity`.
+   * @param kind - What the number is. `measure`: a number in the states, to whose history all runs of the climb add.
+   *   `copy`: the same, but with a temporary history; the run ends where the value is `-Infinity`. `wait`: how many
+   *   fair rounds the run has stayed away from a liveness goal. With the last two, only this method adds to the
+   *   history.
    */
   *raise(history: RecordHistory, kind: 'measure' | 'copy' | 'wait' = 'measure'): Pausable<number> {
     const { random, runs } = this;
@@ -162,7 +185,8 @@ export class Climber {
         return false;
       const idle = run.length - last.length;
       if (run.wait === undefined) return idle < patience;
-      // When retries multiply, each round costs more than the last. End the try, so that the caller can count its work.
+      // When retries multiply, each fair round costs more than the last. End the run, so that the caller can count its
+      // work.
       if (records.length > height && run.wait.backlog > usual) return false;
       const idleMax = failures === 0 ? quietStepsMax : patience + 2 * gap;
       return (

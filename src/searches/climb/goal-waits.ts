@@ -23,20 +23,26 @@ export interface GoalWait {
   readonly goal: RunGoal;
   readonly rounds: number;
   /**
-   * The states that the property's automaton can be in, on those of its paths that have waited since the wait began.
+   * The states that the property's automaton can be in, counting only its paths that haven't seen the goal since the
+   * run began to wait for it.
    */
   readonly automatonStates: readonly number[];
-  /** The automaton states whose path has passed an accepting state in the current round. */
+  /** The automaton states whose path has passed an accepting state in the current fair round. */
   readonly accepted: readonly number[];
-  /** The fairness classes (groups of actions that fairness treats as one) that the current round still has to take. */
+  /**
+   * The fairness classes (groups of actions that fairness treats as one) that the current fair round still has to take.
+   */
   readonly owed: readonly number[];
   /** The number of steps in the current fair round. */
   readonly age: number;
   /** The number of steps since the run last took an action that the current fair round still had to take. */
   readonly stalled: number;
-  /** The number of messages in flight when this round began. */
+  /** The number of messages in flight when the current fair round began. */
   readonly backlog: number;
-  /** For each strongly fair class, in how many states it was enabled since it was last taken. */
+  /**
+   * For each group of actions with strong fairness, how often it was enabled since it was last taken. Later fair rounds
+   * count more: see `passWeight`.
+   */
   readonly passedOver: ReadonlyMap<number, number>;
 }
 
@@ -50,22 +56,25 @@ export function goalsOf(system: System): readonly RunGoal[] {
 }
 
 /**
- * A wait remembers this many strongly fair classes that were enabled but not taken. Older classes are mostly deliveries
- * of messages that no longer exist.
+ * A run that looks for a livelock tracks at most this many groups of strongly fair actions that were enabled but not
+ * taken. Older groups are mostly deliveries of messages that no longer exist.
  */
 const passedOverMax = 64;
 /**
- * A strongly fair class must be taken once it was enabled but not taken this often. Until then, a fair run may still
- * disable the class for good.
+ * A run must take an action with strong fairness once that action was enabled but not taken this often. Until then, a
+ * fair run may still disable the action for good.
  */
 const passesMax = 64;
 
-/** Every `rounds` rounds of a wait, passing over a class counts once more, up to `max` times. */
+/**
+ * Skipping an enabled, strongly fair action counts more toward `passesMax` the longer a run has waited for its goal: 1
+ * at first, 1 more for every `rounds` fair rounds, and at most `max`.
+ */
 const passWeight = { rounds: 50, max: 16 };
 
 /**
- * Follows the automaton of a liveness property along runs. A run waits while the automaton keeps passing accepting
- * states.
+ * Follows the automaton of a liveness property along runs. The automaton accepts the violating behaviors, so a run is
+ * still waiting for the goal as long as the automaton keeps passing accepting states.
  */
 export class RunGoal {
   readonly name: string;
@@ -120,7 +129,7 @@ export class RunGoal {
   }
 
   /**
-   * A fair cycle among some states that violates the property, and a path to it from the first state.
+   * A fair cycle among some states that violates the property, and a path to that cycle from the first of these states.
    *
    * @param automatonStates - The states of the automaton before it reads the first state.
    */
@@ -159,7 +168,8 @@ export class RunGoal {
   }
 
   /**
-   * Starts a wait, given all current states of the automaton. Undefined if none is accepting, so the run isn't waiting.
+   * Starts counting the fair rounds for which a run waits for the goal, given all current states of the automaton.
+   * Undefined if none of them is accepting, which means that the run isn't waiting.
    */
   waitAt(all: readonly number[]): GoalWait | undefined {
     const automatonStates = this.#accepting(all);
@@ -178,8 +188,9 @@ export class RunGoal {
   }
 
   /**
-   * Updates a wait for the steps that are enabled in a state. A new round owes all fair classes, and a weak class that
-   * is disabled is no longer owed.
+   * Updates which actions the current fair round still has to take, given the steps that are enabled in a state. A new
+   * fair round has to take all enabled fair actions. An action that is disabled is dropped, unless it has strong
+   * fairness and was skipped too often.
    */
   waitAmong(wait: GoalWait, slots: Int32Array, steps: readonly SystemStep[]): GoalWait {
     const { isStrong } = this.fair;
@@ -187,7 +198,8 @@ export class RunGoal {
     const passedOver = new Map([...wait.passedOver].slice(-passedOverMax));
     const owed = new Set(wait.owed.length === 0 ? enabled : wait.owed);
     const isOverdue = (one: number) => (passedOver.get(one) ?? 0) > passesMax;
-    // Passing over a class counts more in later rounds, so that a rarely enabled class is overdue before the work ends.
+    // Skipping a strongly fair action counts more in later fair rounds, so that the run has to take even a rarely
+    // enabled action before the climb's work is used up.
     const passes = Math.min(passWeight.max, 1 + wait.rounds / passWeight.rounds);
     for (const one of enabled) {
       if (isStrong[one]!) passedOver.set(one, (passedOver.get(one) ?? 0) + passes);
@@ -197,7 +209,10 @@ export class RunGoal {
     return { ...wait, owed: [...owed].filter(isOwed), passedOver };
   }
 
-  /** Advances a wait that {@link waitAmong} has returned by one step. Undefined if that step reaches the goal. */
+  /**
+   * Updates the count of fair rounds, and what the current one still has to take, for one more step of the run. Pass
+   * the result of {@link waitAmong}. Undefined if the step reaches the goal.
+   */
   waitAfter(wait: GoalWait, { id, slots }: SystemStep): GoalWait | undefined {
     const words = packedState(this.#system, slots);
     const automatonStates = this.automatonStatesAfter(wait.automatonStates, words);
@@ -225,8 +240,8 @@ export class RunGoal {
   }
 
   /**
-   * The fairness classes that force a run to leave a state: those that are enabled, unless a stuttering step serves
-   * them.
+   * The ids of the groups of fair actions that force a run to leave a state: those that are enabled, unless a
+   * stuttering step already satisfies their fairness.
    */
   #demanded(slots: Int32Array, steps: readonly SystemStep[]): ReadonlySet<number> {
     const classes = new Set<number>();

@@ -1,26 +1,31 @@
-/** Finds the stimuli and timers that drive some growth, from the run that holds the record. */
+/** Finds the stimuli and timers that make a number grow, by reading the run in which that number got highest. */
 import { getOrMake } from '../../base/maps.ts';
 import { sourceOf, type GrowthSource } from '../growth.ts';
 import type { MeasureHistory } from './record-histories.ts';
 import type { CheckedRuns, LinkedRun } from './checked-runs.ts';
 
-/** To find the sources of growth, only this many steps from the end of the record run are read. */
+/**
+ * To find what makes a number grow, at most this many steps are read, from the end of the run in which it got highest.
+ */
 const stepsMax = 1000;
 
-/** How often one stimulus or timer occurs in a run, and before how many of the run's records. */
+/** How often one stimulus or timer occurs in a run, and how many rises of the growing number it precedes. */
 interface SourceTally {
   source: GrowthSource;
-  /** The number of gaps between two records in which the stimulus or timer has occurred. */
+  /**
+   * The run is cut into stretches wherever the number reaches a new highest value. This counts the stretches in which
+   * the stimulus or timer occurs.
+   */
   records: number;
   count: number;
-  /** The index of the latest gap between records in which the stimulus or timer has occurred. */
+  /** How often the number had reached a new highest value when the stimulus or timer last occurred. */
   lastRecord: number;
 }
 
 /**
- * The stimuli and timers in the later half of the run to a number's highest record, the likeliest cause of its growth
- * first. Those that precede the most records come first, and of these the rarest. In a tie, the earlier one wins,
- * because it more likely starts a job.
+ * The stimuli and timers in the later half of the run in which a number got highest, the likeliest cause of its growth
+ * first. Those that precede the most rises of the number come first, and of these the rarest. In a tie, the earlier one
+ * wins, because it more likely starts a job.
  */
 export function sourcesOf(
   history: MeasureHistory,

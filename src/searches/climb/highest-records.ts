@@ -1,6 +1,6 @@
 /**
- * Explores the states in which a number has its highest value so far. That value may be a ceiling, such as the last of
- * 12 attempts.
+ * Explores the states in which a number has its highest value so far. That value may be the number's maximum, such as
+ * the last of 12 retries.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { manyRecords } from './ceiling.ts';
@@ -10,16 +10,22 @@ import type { LinkedRun } from './checked-runs.ts';
 import { released } from './run-strategies.ts';
 
 /**
- * The work for each number with a low ceiling: `again` to reach the ceiling with less data, `top` to explore the states
- * there.
+ * The work for each number that stops at a low maximum: `again` to reach that maximum once more with a smaller state,
+ * `top` to explore the states there.
  */
 const workFor = { again: 100_000, top: 500_000 };
 
-/** A number is skipped if its records take this many steps each on average, because its runs are too costly. */
+/** A number is skipped if each rise takes this many steps on average, because the runs that raise it are too costly. */
 const stepsPerRecordMax = 100;
-/** Added to the work already spent at a record, so that among unexplored records the shortest run comes first. */
+/**
+ * Added to the work already spent on the state in which a number is highest. That sum is multiplied by the length of
+ * the run to the state, so among unexplored states, the one with the shortest run comes first.
+ */
 const baseWork = 1000;
-/** A run that raises a number again may have this many times the data that the first record had. */
+/**
+ * When `#climbAgain` raises a number with small states, they may have this many times the data of the state in which
+ * the number first rose.
+ */
 const dataGrowthMax = 1.5;
 
 /** Chooses a number that has risen far, and takes short runs from the state in which that number is highest. */
@@ -32,8 +38,8 @@ export class HighestRecords {
   }
 
   /**
-   * Among the numbers in a chart's data that have risen far, the one whose highest record was explored least,
-   * preferring short runs.
+   * Among the numbers in a chart's data that have risen far, the one for which the states at its highest value were
+   * explored least. Numbers that a short run raises are preferred.
    */
   leastExplored(histories: readonly MeasureHistory[]): MeasureHistory | undefined {
     return cheapestOf(
@@ -49,8 +55,8 @@ export class HighestRecords {
   }
 
   /**
-   * Like {@link leastExplored}, among the numbers that have stayed below `manyRecords`. Long lists can take so much of
-   * the climb's work that too few tries have failed to show such a ceiling.
+   * Like {@link leastExplored}, among the numbers whose highest value is below `manyRecords`. Such a number may be at
+   * its maximum without the climb knowing it, because long lists have taken most of the work for raising numbers.
    */
   leastExploredLow(histories: readonly MeasureHistory[]): MeasureHistory | undefined {
     return this.leastExplored(
@@ -58,7 +64,10 @@ export class HighestRecords {
     );
   }
 
-  /** Takes a short run from the highest record of a number. The run ends as soon as the number falls. */
+  /**
+   * Takes a short run from a state in which a number has its highest value so far. The run ends as soon as the number
+   * falls.
+   */
   *stayAt(history: MeasureHistory): Pausable<void> {
     const { random, regions } = this.#climber;
     const { run: top, value } = history.top;
@@ -69,8 +78,8 @@ export class HighestRecords {
   }
 
   /**
-   * Like {@link stayAt}, but the first call looks for a run to the highest record in which no list fills up. A short
-   * run can't work off a long list.
+   * Like {@link stayAt}, but the first call looks for a run that reaches the number's highest value without filling any
+   * list. With a long list in the state, a short run would end before the list is processed.
    */
   revisit(history: MeasureHistory): Pausable<void> {
     if (history.measure.isLength || this.#revisited.has(history)) return this.stayAt(history);
@@ -79,8 +88,8 @@ export class HighestRecords {
   }
 
   /**
-   * Raises a number again from its first record, with runs whose data stays small. If such a run equals the highest
-   * record, it replaces that record's run, because its state is smaller.
+   * Raises a number once more from its first rise, this time only through states with little data. If such a run
+   * reaches the number's highest value with a smaller state, it replaces the run that is stored for that value.
    */
   *#climbAgain(history: MeasureHistory): Pausable<void> {
     const { runs } = this.#climber;

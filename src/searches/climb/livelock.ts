@@ -13,37 +13,49 @@ import { sizeMax, type CheckedRuns, type LinkedRun } from './checked-runs.ts';
 import { released } from './run-strategies.ts';
 
 /**
- * Limits on work. A wait for a goal that still gets longer after the work `wait` counts as endless. All suspected waits
- * together, such as those that a bound has cut off, get the work `suspects`.
+ * Limits on work. If a run can still be kept from the liveness goal after the work `wait`, it counts as a livelock. All
+ * queued runs together, such as those that the bound of a search has cut off, get the work `suspects`.
  */
 const workFor = { wait: 2_500_000, suspects: 1_000_000 };
 
-/** A wait of up to this many fair rounds is not unusual, even if all earlier waits were shorter. */
+/**
+ * It isn't unusual for a run to take this many fair rounds to reach a liveness goal, even if all earlier runs were
+ * faster.
+ */
 const usualRounds = 64;
-/** A wait is first checked for a repeated state at this many records, and again whenever that number has doubled. */
+/**
+ * A run that is kept from the liveness goal is first checked for a repeated state after this many fair rounds, and
+ * again whenever that number has doubled.
+ */
 const firstCycleCheck = 10;
-/** A random wait only starts in a state smaller than this, which leaves the state room to grow. */
+/**
+ * A randomly chosen state is only used as the start of a search for a livelock if it is smaller than this, which leaves
+ * the state room to grow.
+ */
 const startSizeMax = sizeMax / 8;
 
 /**
- * Looks for a livelock of one liveness property, by keeping fair runs away from the goal. Each such wait has its own
- * record history, so that a long but finite job doesn't hide a livelock elsewhere.
+ * Looks for a livelock of one liveness property, by keeping fair runs away from the goal. The fair rounds are counted
+ * separately for each starting state, so that a long but finite job doesn't hide a livelock elsewhere.
  */
 export class LivelockSearch {
   readonly goal: RunGoal;
-  /** The paths to the waits that the bound of a search has cut off. These waits are followed first. */
+  /**
+   * The runs that were still waiting for the liveness goal when the bound of a search cut them off. They are continued
+   * first.
+   */
   readonly suspects: ActionPath[] = [];
-  /** One round of a wait that seems endless, once such a wait is found. */
+  /** The apparent livelock, once one is found: a trace that ends with one typical repetition. */
   found: CutOff | undefined;
   readonly #climber: Climber;
   /**
-   * The runs from which `searchQuietly` ran out of states while still waiting for the goal. They are followed after the
-   * `suspects`.
+   * The runs after which `searchQuietly` hit its limit on states without reaching the liveness goal. They are continued
+   * after the `suspects`.
    */
   readonly #starts: LinkedRun[] = [];
   #history: RecordHistory | undefined;
   #suspectsWork = 0;
-  /** The most fair rounds that any finished wait has lasted, and at least `usualRounds`. */
+  /** The most fair rounds for which any earlier run was kept from the liveness goal, and at least `usualRounds`. */
   #roundsMax = usualRounds;
 
   constructor(climber: Climber, goal: RunGoal) {
@@ -55,7 +67,10 @@ export class LivelockSearch {
     return this.found === undefined && !this.#climber.runs.hasFound(this.goal.name);
   }
 
-  /** Whether a wait needs more work, even if the rest of the climb has ended. */
+  /**
+   * Whether a run is being kept from the liveness goal, or such runs are queued and their limit on work isn't reached.
+   * This search then goes on even if the rest of the climb has ended.
+   */
   get isBusy(): boolean {
     return (
       this.#history !== undefined ||
@@ -63,7 +78,7 @@ export class LivelockSearch {
     );
   }
 
-  /** Whether the present wait is far longer than all earlier waits. */
+  /** Whether the current run has stayed away from the liveness goal more than twice as long as any earlier run. */
   get isUnusual(): boolean {
     return (this.#history?.records.length ?? 0) > 2 * this.#roundsMax;
   }
@@ -108,7 +123,7 @@ export class LivelockSearch {
     }
     const end = runs.unfinished.get(this.goal) ?? (history.isStuck ? undefined : history.top.run);
     const round = end && oneRoundOf(runs, end);
-    // A run that was queued by `follow` may have filled a list on purpose. Working that list off is slow, but no
+    // A run that was queued by `follow` may have filled a list on purpose. Emptying that list takes long, but isn't a
     // livelock.
     this.found = suspect && !path && round?.livelock!.mayEnd ? undefined : round;
     if (suspect) this.#suspectsWork += history.work;
@@ -131,12 +146,15 @@ export class LivelockSearch {
   }
 }
 
-/** The prefixes of a run at which a fair round of its wait ends, shortest first. */
+/** The prefixes of a run that end where a fair round ends, shortest first. */
 function roundEnds(end: LinkedRun): readonly LinkedRun[] {
   return pathTo(end).filter(({ wait, before }) => wait && wait.rounds !== before?.wait?.rounds);
 }
 
-/** Reports a wait that has returned to one of its states, because such a wait can go on forever. */
+/**
+ * Reports a counterexample if a run has returned to an earlier state while waiting for the liveness goal, because the
+ * run can repeat that cycle forever.
+ */
 function checkForCycle(runs: CheckedRuns, end: LinkedRun): void {
   const firstVisits = new Map<string, number>();
   let cycle: readonly [end: LinkedRun, start: number] | undefined;
@@ -148,14 +166,14 @@ function checkForCycle(runs: CheckedRuns, end: LinkedRun): void {
   if (cycle !== undefined) runs.checkCycle(end.wait!.goal, ...cycle);
 }
 
-/** To show a livelock, the climb picks a typical stretch from at most this many of its fair rounds. */
+/** To show a livelock, the climb picks a typical stretch of the run from at most this many fair rounds. */
 const roundsMax = 200;
-/** An apparent livelock with fewer fair rounds than this is shown in full, instead of one typical round. */
+/** An apparent livelock with fewer fair rounds than this is shown in full, instead of only one typical repetition. */
 const roundsMin = 30;
 
 /**
- * Describes an apparent livelock: its trace up to the first round that resembles the last rounds, and the numbers that
- * keep changing.
+ * Describes an apparent livelock: its trace up to the first fair round that resembles the last ones, and the numbers
+ * that keep changing.
  */
 function oneRoundOf(runs: CheckedRuns, end: LinkedRun): CutOff {
   const path = pathTo(end);

@@ -10,7 +10,7 @@ import { combinedHash, hashText } from '../../base/random.ts';
 
 /**
  * A number or a length at one path in the states, which the climb can try to raise. All items of a list share their
- * measures.
+ * measures: `rows[].attempts` is one measure, however many rows there are.
  */
 export interface Measure {
   /** The name for reports, such as `rows[].attempts of db` or `messages to api`. */
@@ -20,13 +20,16 @@ export interface Measure {
   /** Whether the measure is in the data of a chart, in the content of messages, or counts the messages in flight. */
   readonly source: 'data' | 'content' | 'count';
   readonly isLength: boolean;
-  /** The slot of the state, such as that of one process, in which this number or length is found. */
+  /**
+   * The index in the state's array at which this number or length is found. Each process, monitor and channel has one
+   * such index, its *slot*.
+   */
   readonly slot: number;
   /** A hash of the measure, which is the same for all processes of a role. */
   readonly hash: number;
 }
 
-/** The measures of a chart's data, or of the messages in an inbox or a channel. */
+/** The numbers and lengths found in a chart's data, or in the messages in an inbox or a channel. */
 export interface Measurement {
   readonly values: Map<Measure, { min: number; max: number }>;
   /** A hash of everything but the numbers and lengths, so it is equal for data that differs only in those. */
@@ -41,12 +44,12 @@ export interface Measurement {
 const timeMin = 1e9;
 /** An object's keys beyond this many share one measure. Otherwise, each id that is used as a key would get its own. */
 const keysMax = 16;
-/** Values that are nested deeper than this share the measures of their ancestor at this level. */
+/** Values that are nested deeper than this count toward the measures of their ancestor at this depth. */
 const levelsMax = 8;
 
 /**
- * A path in the data of one slot, such as `rows[].attempts`, with the measures of the number and the length found
- * there.
+ * A path in the data of one process, monitor or type of message, such as `rows[].attempts`, with the measures of the
+ * number and the length found there.
  */
 interface DataPath {
   readonly path: string;
@@ -65,12 +68,18 @@ interface TextParts {
   readonly isTime: boolean;
 }
 
-/** Only texts up to this length are cached, because a longer text is rarely an id. */
+/**
+ * Only texts up to this length are cached. The cache is meant for ids, which recur in many states and are rarely
+ * longer.
+ */
 const idLengthMax = 64;
 
-/** A text counts as one more value for each 2 to the power of this many characters. */
+/** In the size of a state, a text counts as one more value for every 2 ** charactersPerValueLog2 characters. */
 const charactersPerValueLog2 = 4;
-/** A longer text may be growing, so its length is measured. Shorter texts are mostly words such as `paid`. */
+/**
+ * A text with more characters than this may be growing, so its length is measured. Shorter texts are mostly words such
+ * as `paid`.
+ */
 const wordLengthMax = 12;
 /** A field that has held more different texts than this is taken to hold ids. */
 const wordsMax = 12;
@@ -78,8 +87,8 @@ const wordsMax = 12;
 const emptyMeasurement: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
 
 /**
- * Reads the numbers and lengths in states. Digits in a text or a key count as a number. Times don't count, because they
- * always rise.
+ * Reads the numbers and lengths in states. Digits in a text or a key count as a number. Timestamps don't count, because
+ * they always rise.
  *
  * Cost: one look at each value of a new local state.
  */
@@ -90,8 +99,8 @@ export class Measures {
   readonly #hasClocks: boolean;
   readonly #roots = new Map<string, DataPath>();
   /**
-   * Cached measurements: of data by slot and local state, of messages in flight by slot and value, and of contents by
-   * message.
+   * Cached measurements. `#data` is indexed by process or monitor and then by local state, `#inFlight` by position in
+   * the state's array and then by the value there, and `#contents` by message.
    */
   readonly #data: Measurement[][] = [];
   readonly #inFlight: Measurement[][] = [];
@@ -112,7 +121,9 @@ export class Measures {
     return measurement.values.get(measure)?.max ?? 0;
   }
 
-  /** Measures the data of the process or monitor in a slot. The result is cached for each local state. */
+  /**
+   * Measures the data of the process or monitor at index `slot` of a state. The result is cached for each local state.
+   */
   dataIn(slots: Int32Array, slot: number): Measurement {
     const value = slots[slot] ?? 0;
     const isProcess = slot < this.#stateSlots.processes.length;
@@ -123,7 +134,10 @@ export class Measures {
     return cached[local];
   }
 
-  /** Measures the messages in flight in a slot: their number, and the content of the newest one. */
+  /**
+   * Measures the messages in the inbox or channel at index `slot` of a state: their count, and the content of the
+   * newest one.
+   */
   messagesIn(slots: Int32Array, slot: number): Measurement {
     const value = slots[slot] ?? 0;
     this.#inFlight[slot] ??= [];
@@ -201,7 +215,8 @@ export class Measures {
       const number = Number(data);
       if (this.#hasClocks && sinceStart(number) !== undefined)
         measurement.time = Math.max(measurement.time, number);
-      // The largest numbers stand for "no limit", and would hide all other values.
+      // Skip timestamps, and numbers such as `Number.MAX_SAFE_INTEGER` that stand for "no limit". They would hide all
+      // other values of this field.
       const isSkipped = this.#hasClocks ? number >= timeMin : number === Number.MAX_SAFE_INTEGER;
       if (Math.abs(number) < Number.MAX_VALUE && !isSkipped)
         note(measurement, dataPath.number, number);
@@ -239,7 +254,8 @@ export class Measures {
     measurement.size += text.length >> charactersPerValueLog2;
     const word = dataPath.words.numberOf(letters);
     this.#facts.add(combinedHash(dataPath.number.hash, word));
-    // Fixed words differ in length too, so only measure the length of a text that may be growing.
+    // Fixed words such as `paid` and `refunded` differ in length too, so only measure the length of a text that may be
+    // growing.
     if (dataPath.words.areIds || text.length > wordLengthMax)
       note(measurement, dataPath.length, text.length);
     if (dataPath.words.areIds) note(measurement, dataPath.number, dataPath.words.indexOf(text));
@@ -271,7 +287,10 @@ export class Words {
     return this.#indices.size > wordsMax;
   }
 
-  /** The number of different texts that were seen before this text. */
+  /**
+   * The number of different texts that were seen before this text first appeared. For ids made of letters, it serves as
+   * a counter.
+   */
   indexOf(text: string): number {
     return getOrMake(this.#indices, text, () => this.#indices.size);
   }

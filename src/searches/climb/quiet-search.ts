@@ -15,23 +15,26 @@ export interface QuietState {
 }
 
 /**
- * `searchQuietly` may visit at least this many states. If it has to wait tick by tick, it may also visit
- * `Climber.patience`.
+ * `searchQuietly` may visit at least this many states. If the model doesn't allow skipping ticks, the limit is at least
+ * `Climber.patience`, so that timeouts can fire.
  */
 const statesMin = 60;
 /**
- * The extra states that `searchQuietly` may visit for each item of a full list: a wait, a timeout, a request, a reply,
- * and some room.
+ * The extra states that `searchQuietly` may visit for each item of a full list, such as a pool of connections.
+ * Replacing an item takes a tick, a timeout, a request and a reply; the rest is a margin.
  */
 const statesPerItem = 6;
 /** `searchQuietly` may visit enough extra states to deliver up to this many messages in flight, and their replies. */
 const backlogMax = 300;
-/** The climb tries at most this many different stimuli from one state, or with one shape. */
+/**
+ * The climb tries at most this many different stimuli from one state, and about as many that differ only in their
+ * numbers and ids.
+ */
 export const stimuliMax = 3;
 
 /**
- * Calls {@link searchQuietly} at the end of a run, and after each of a few further stimuli. Most bugs behind a
- * threshold need at most one more request.
+ * Calls {@link searchQuietly} at the end of a run, and after each of a few further stimuli. Once a run has crossed a
+ * threshold, most bugs need at most one more request.
  *
  * @returns The work of the searches.
  */
@@ -62,14 +65,14 @@ export function otherStimuli({ runs, random }: Climber, run: LinkedRun): readonl
   return [...new Set([...ofKinds.values(), ...rotated])].slice(0, stimuliMax);
 }
 
-/** The stimuli among the steps of a run that change its last state. */
+/** The stimuli among `steps` that change the last state of the run `from`. */
 export function stimuliAmong(steps: readonly SystemStep[], from: LinkedRun): readonly SystemStep[] {
   return steps.filter(({ action, slots }) => action.kind === 'stimulus' && slots !== from.slots);
 }
 
 /**
- * Visits the states that follow a run without stimuli and faults, and looks for fair cycles among them. Behind a
- * threshold, a livelock often shows only once the environment keeps still.
+ * Visits the states that follow a run without stimuli and faults, and looks for fair cycles among them. After a
+ * threshold, a livelock often shows only once no more requests arrive.
  *
  * @param items - The length of a list that is full. The processes get the time to replace each item.
  * @returns The work of the search.
@@ -92,7 +95,7 @@ export function* searchQuietly(
   const seen = new Set([slotKey(start.slots)]);
   let work = 0;
   let before = runs.work;
-  // Depth first, so that the search gets through a long wait.
+  // Depth first, so that the search gets through the many ticks before a long timeout.
   for (let run = open.pop(); run !== undefined && states.length < statesMax(); run = open.pop()) {
     const steps = runs.focusedSteps(run, states.length === 0 ? undefined : 'none');
     regions.note(run, steps);

@@ -19,8 +19,8 @@ export interface FoundOnPath extends FoundInRun {
  */
 const workPer = { run: 300, step: 3 };
 /**
- * The maximum work for runs from rare states, per run that fast-check has chosen. The test of a costly model may be
- * close to its timeout.
+ * The maximum work for runs from rare states, per run that fast-check has chosen. Without this limit, the test of a
+ * costly model could exceed the test runner's timeout.
  */
 const addedWorkMax = 1200;
 
@@ -45,8 +45,9 @@ export function takeRareRuns(
   const hasLiveness = Object.values(model.properties).some((one) => hasTrait(one, 'hasLasso'));
   let sideEffect: FoundOnPath | undefined;
   while (readWork() < workMax && !isOver()) {
-    // Liveness is judged on a whole run, which is much longer than its new part, so only some runs are repeated for it.
-    // Decide before taking the run: deciding afterwards would skip the runs that are stuck at once and add no steps.
+    // Liveness is judged on a whole run, which is much longer than the few steps that are added to it here. So only
+    // some runs are replayed to judge liveness. Decide that before taking the run: deciding afterwards would skip the
+    // runs that are stuck at once and add no steps.
     const isRepeated = hasLiveness && chosen.steps - stepsBefore < runs.stepCount / 2;
     const run = rare.takeRun();
     const suspects = runs.findings.splice(0).map(({ about, end, trace }) => {

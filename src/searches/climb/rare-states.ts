@@ -5,11 +5,11 @@ import { Region } from './regions.ts';
 import type { CheckedRuns, LinkedRun } from './checked-runs.ts';
 import { RunStrategies } from './run-strategies.ts';
 
-/** The number of steps that a run takes after its rare state. */
+/** The number of steps that a run takes from the rarely visited state at which it starts. */
 const stepsPerRun = 12;
 /**
- * How a rare state is drawn: the least visited of 20 candidates. Early states are as likely as late ones, because no
- * exhaustive search has covered them.
+ * How a rare state is drawn: the least visited of 20 candidates. States that were found early are no likelier
+ * candidates than later ones.
  */
 const sampling = { count: 20, earlyBias: 1 };
 /**
@@ -23,10 +23,11 @@ const lookupWork = 0.1;
 
 /**
  * Takes short runs that go on from rare combinations of local states. A bug that needs three unlikely events then takes
- * about the sum of their waits, and not their product.
+ * about the sum of the steps that each event needs, and not their product.
  *
- * Half of the runs look at all processes without their numbers, because a growing id makes every state rare. The others
- * look at pairs of processes with their numbers, because with many processes every whole combination is rare.
+ * For half of the runs, a combination consists of all processes, ignoring the numbers in their data, because a growing
+ * id makes every state rare. For the others, it is a pair of processes, including their numbers, because with many
+ * processes every whole combination is rare.
  *
  * Cost: for each step that a run could take, one lookup per process.
  * Source: Ecoffet et al., "First return, then explore", Nature 590, 2021.
@@ -60,14 +61,17 @@ export class RareStates {
     return this.#runs.work + lookupWork * this.#lookupCount;
   }
 
-  /** Takes one more run. Undefined if the combinations are exhausted. */
+  /**
+   * Takes one more run from a rare state. Undefined if so many runs were taken that new combinations of local states
+   * are unlikely.
+   */
   takeRun(): LinkedRun | undefined {
     this.#runCount += 1;
     const runsMax = runsPerCombination * (this.#wholes.size + this.#pairs.size);
     let run = (this.#runCount % 2 === 0 ? this.#wholes : this.#pairs).draw(this.#random);
     if (run === undefined || this.#runCount > runsMax) return undefined;
-    // A network that keeps delivered messages always has a backlog, so a run that limits the backlog would only
-    // deliver.
+    // If the network keeps delivered messages, many are always in flight. A run that delivers first whenever many are
+    // in flight would then do nothing else.
     const strategy = { ...this.#strategies.wandering(this.#faultWeight), limitsBacklog: false };
     for (const end = Math.min(run.length + stepsPerRun, this.#stepsMax); run.length < end;) {
       const steps = this.#runs.stepsFrom(run);

@@ -11,51 +11,55 @@ export interface RecordRun {
 }
 
 /**
- * A number counts as stuck at a ceiling after `failuresMin` failed tries in a row plus one per record, up to
- * `failuresMax`.
+ * A number counts as having reached its maximum once enough runs in a row have failed to raise it: `failuresMin`, plus
+ * one for each time that it has reached a new highest value, but at most `failuresMax`.
  */
 const failuresMin = 3;
 const failuresMax = 30;
 
 /**
- * Each record counts as this much work, so that numbers that rise together don't each get a whole share of the tries.
+ * Each new highest value of a number counts as this much work spent on that number. Otherwise, numbers that rise
+ * together, such as a log's length and its last index, would each get a full share of the runs.
  */
 const recordWork = 100;
 
-/** A number with this many records has risen further than the counts and indices of most finite models. */
+/**
+ * A number that has reached a new highest value this often has risen further than the counts and indices of most finite
+ * models.
+ */
 const highRecordsMin = 10;
 /**
- * Multiplies the cost of raising a number. Thresholds are mostly about lengths and counters that also fall, not about
- * ids.
+ * Multiplies the cost of raising a number, so that the climb prefers lengths, and counters that also fall. Thresholds
+ * are mostly about those, and rarely about ids (`otherData`) or copies of a number in messages (`copy`).
  */
 const costFactor = { lengthOrCounter: 1, otherData: 3, copy: 16 };
 
 /**
- * The runs that have set a record for one number, from the lowest value to the highest, and statistics on the tries to
- * raise it.
+ * The runs that have raised one number to a new highest value, from the lowest value up, and statistics on the attempts
+ * to raise it further.
  */
 export class RecordHistory {
   readonly records: RecordRun[] = [];
   readonly valueOf: (run: LinkedRun) => number;
-  /** The work of all tries to raise the number. */
+  /** The work of all runs that have tried to raise the number. */
   work = 0;
-  /** The number of tries that have failed to raise the number since its last record. */
+  /** How many runs have failed to raise the number since it last reached a new highest value. */
   failures = 0;
   /**
-   * Whether the number rises only rarely, such as once per job. A try may then be twice as long as the gap between two
-   * records.
+   * Whether the number rises only rarely, such as once per job. A run that tries to raise it then gets extra steps:
+   * twice as many as the previous rise took.
    */
   isSlow = false;
-  /** The number and the work of the runs that have tried faults, starting from these records. */
+  /** The count and the work of the runs that have injected faults after one of the runs in this history. */
   readonly faultRuns = { count: 0, work: 0 };
-  /** The strategy that has set the most records per unit of work. */
+  /** The strategy that has raised the number most often per unit of work. */
   best: { readonly strategy: RunStrategy; readonly rate: number } | undefined;
 
   constructor(valueOf: (run: LinkedRun) => number) {
     this.valueOf = valueOf;
   }
 
-  /** The record with the highest value. */
+  /** The number's highest value so far, with the run that reaches it. */
   get top(): RecordRun {
     return this.records.at(-1)!;
   }
@@ -65,12 +69,12 @@ export class RecordHistory {
     return this.records.length >= highRecordsMin;
   }
 
-  /** Whether so many tries in a row have failed that the number seems to be at its ceiling. */
+  /** Whether so many runs in a row have failed to raise the number that it seems to be at its maximum. */
   get isStuck(): boolean {
     return this.failures >= Math.min(failuresMin + this.records.length, failuresMax);
   }
 
-  /** Updates the statistics after a try that has set `gained` new records with a strategy. */
+  /** Updates the statistics after a run with `strategy` has raised the number to a new highest value `gained` times. */
   noteTry(strategy: RunStrategy, gained: number, work: number): void {
     this.work += work;
     if (gained === 0) this.failures += 1;
@@ -79,7 +83,8 @@ export class RecordHistory {
   }
 
   /**
-   * Adds a run if it sets a record. A run that equals the record replaces it if its state is smaller, or it is shorter.
+   * Adds a run if the number is higher at its end than ever before. A run that only equals the highest value replaces
+   * the stored run if its state is smaller, or if the states are equally large and the run is shorter.
    */
   offer(run: LinkedRun, runs: CheckedRuns): void {
     const value = this.valueOf(run);
@@ -110,7 +115,10 @@ export interface MeasureHistory extends RecordHistory {
  */
 export class RecordHistories {
   readonly all: MeasureHistory[] = [];
-  /** The measures that have fallen in a run without a fault. Thresholds are more often about these than about ids. */
+  /**
+   * The measures that have fallen in a run without a fault. Thresholds are more often about such counters than about
+   * ids, which only rise.
+   */
   readonly #fallen = new Set<Measure>();
   readonly #runs: CheckedRuns;
   readonly #byDisturbance = new Map<
@@ -123,8 +131,8 @@ export class RecordHistories {
   }
 
   /**
-   * The number with the lowest cost is raised next. Numbers with few records are cheaper, or one long list would take
-   * all the work. Numbers whose tries keep failing cost more.
+   * The number with the lowest cost is raised next. Numbers that have risen only a few times are cheaper, or one long
+   * list would take all the work. Numbers that runs keep failing to raise cost more.
    */
   costOf({ work, records: { length }, failures, measure, isDisturbed }: MeasureHistory): number {
     // Numbers in messages, and in the items of lists, are mostly copies of numbers elsewhere in the data.
@@ -137,7 +145,7 @@ export class RecordHistories {
     );
   }
 
-  /** Offers a run to the histories of the measures that its last step has changed. */
+  /** Adds a run to the record history of each measure that its last step has raised to a new highest value. */
   note(run: LinkedRun): void {
     const { measures } = this.#runs;
     const before = run.before!.slots;
@@ -145,7 +153,7 @@ export class RecordHistories {
     for (let slot = 0; slot < after.length; slot += 1) {
       if (after[slot] === (before[slot] ?? 0)) continue;
       this.#compare(run, measures.dataIn(before, slot), measures.dataIn(after, slot));
-      // Messages always accumulate while a run holds steps back, so they set no record then.
+      // Messages always accumulate while a run holds steps back, so their growth means nothing then.
       if (run.disturbance?.isHeld === undefined)
         this.#compare(run, measures.messagesIn(before, slot), measures.messagesIn(after, slot));
     }

@@ -1,6 +1,6 @@
 /**
- * Groups the states that the climb has seen by kind and by the threshold that they follow, so that it can go on from
- * rare ones.
+ * Groups the states that the climb has seen by the threshold that they follow, and then into *kinds*: states that
+ * differ only in their numbers. The climb can then go on from rarely visited kinds.
  */
 import { absent, PairMap } from '../../engine/explore/pair-map.ts';
 import { eventShape } from '../../engine/system/action.ts';
@@ -20,32 +20,43 @@ interface Cell {
   visits: number;
 }
 
-/** How `Region.draw` picks a rare kind of state: it draws some candidates at random, and takes the least visited. */
+/**
+ * How `Region.draw` picks a rarely visited group of similar states: it draws some candidates at random, and takes the
+ * least visited.
+ */
 interface Sampling {
   /** The number of candidates to compare, at most `drawsMax`. */
   readonly count: number;
   /**
-   * With 1, all kinds of states are equally likely candidates. A higher value prefers the kinds that were found first.
+   * With 1, all groups of similar states are equally likely candidates. A higher value prefers the groups that were
+   * found first.
    */
   readonly earlyBias: number;
 }
 
-/** `Region.draw` gives up after this many random draws, even if too few were wanted. */
+/** `Region.draw` gives up after this many random draws, even if too few candidates have passed `isWanted`. */
 const drawsMax = 32;
 /**
- * A run that passes through a kind of state counts as this fraction of a visit. A run that starts there counts as 1.
+ * `Region.draw` prefers rarely visited groups of similar states. A run that passes through a group counts as this
+ * fraction of a visit. A run that starts there counts as 1.
  */
 const passingVisit = 0.1;
 
-/** The kinds of states seen after the initial states or after one threshold, each with the shortest run to it. */
+/**
+ * The states that the climb has seen after the initial states or after one threshold. States that differ only in their
+ * numbers form a group, of which only the shortest run is kept.
+ */
 export class Region {
   /** The work of the runs that have started from a state in this region. */
   work = 0;
-  /** The number of runs that have approached the threshold again while an early message was in flight. */
+  /**
+   * How many runs have repeated the stimuli that lead to this region's threshold while an earlier message was still in
+   * flight or lost.
+   */
   overtakings = 0;
-  /** The work of the runs that have approached the threshold again. */
+  /** The work of the runs that have repeated the steps to this region's threshold, starting from other states. */
   approachWork = 0;
-  /** The shortest run to the threshold. Undefined for the start. */
+  /** The shortest run to this region's threshold. Undefined for the region that follows the initial states. */
   approach: LinkedRun | undefined;
   /** The first run that has crossed the threshold. */
   entry: LinkedRun | undefined;
@@ -57,7 +68,7 @@ export class Region {
     this.#sampling = sampling;
   }
 
-  /** The number of kinds of states in this region. */
+  /** The number of states in this region, counting those that differ only in their numbers as one. */
   get size(): number {
     return this.#cells.length;
   }
@@ -80,7 +91,10 @@ export class Region {
     }
   }
 
-  /** Returns the run to a rarely visited kind of state, chosen among a few random candidates, and counts the visit. */
+  /**
+   * Draws a few groups of similar states at random, and returns the run to the least visited group. That counts as a
+   * visit.
+   */
   draw(random: Random, isWanted: (run: LinkedRun) => boolean = () => true): LinkedRun | undefined {
     const { count, earlyBias } = this.#sampling;
     let rarest: Cell | undefined;
@@ -97,26 +111,26 @@ export class Region {
 }
 
 /**
- * A threshold lies at least this many steps from the start. The search of all short runs covers the steps that are
- * possible sooner.
+ * A new kind of step only counts as crossing a threshold if it takes at least this many steps to get there. Steps that
+ * are possible sooner are covered by the search of all short runs.
  */
 const depthMin = 10;
 
-/** A deeper threshold gets more work, but any depth beyond this counts the same. */
+/** A threshold that takes more steps to reach gets more work, but only up to this many steps. */
 const weightedDepthMax = 50;
 /** The region of a threshold also gets a state that lies fewer than this many steps before the threshold. */
 const stepsBackMax = 8;
 
 /**
  * Notices where a run crosses a threshold: a step does something that no short run has done. For example, it takes
- * another transition, or empties a list that has only grown so far. The states around such a step are explored as if
- * they were all new.
+ * another transition, or empties a list that has only grown so far. The states around such a step get their own region,
+ * so they are explored even if they resemble earlier states.
  */
 export class Regions {
   readonly start = new Region();
   readonly #runs: CheckedRuns;
   readonly #random: Random;
-  /** For each local state and action, the hash of the step's effects. */
+  /** For each local state and action, the cached result of `#effectsOf`: a hash of what the step does. */
   readonly #effects = new PairMap();
   readonly #shapes = new Map<string, Words>();
   readonly #byRun = new WeakMap<LinkedRun, Region>();
@@ -131,7 +145,10 @@ export class Regions {
     return [...this.#byEffects.values()].filter(({ depth }) => depth >= depthMin);
   }
 
-  /** The region to explore next. A step that needs a long run is more likely a threshold than a rare order. */
+  /**
+   * The region to explore next. Regions far from the start get more work: a step that only a long run can take is more
+   * likely due to a threshold than to a rare interleaving.
+   */
   leastExplored(): Region {
     return (
       cheapestOf(
@@ -141,7 +158,7 @@ export class Regions {
     );
   }
 
-  /** A random region. Half of the time, the result is the region of the start. */
+  /** A random region. Half of the time, the result is the region before any threshold. */
   any(): Region {
     const regions = this.behindThresholds;
     return regions[Math.floor(this.#random.fraction() * 2 * regions.length)] ?? this.start;
@@ -153,8 +170,8 @@ export class Regions {
   }
 
   /**
-   * Adds a run to a region. The kind of the run's last state includes which numbers are below or above their values at
-   * the threshold.
+   * Adds a run to a region. States there are grouped as by `kindOf`, and also by which of their numbers are below or
+   * above their values at the region's threshold.
    */
   add(region: Region, run: LinkedRun): void {
     const { measures } = this.#runs;
@@ -188,7 +205,8 @@ export class Regions {
       if (run.length < (region.approach?.length ?? Infinity)) region.approach = run;
       const after = region.depth < depthMin ? undefined : runs.extend(run, step);
       if (after === undefined || after.isOutside) continue;
-      // Expand the state now, with its stimuli. A later run may leave stimuli out for good, but a probe needs them.
+      // Expand the state now, so that its stimuli are cached. A later run might cache it with most stimuli left out,
+      // but `probe` needs them.
       if (region.entry === undefined) {
         region.entry = after;
         runs.stepsFrom(after);
@@ -201,7 +219,10 @@ export class Regions {
     }
   }
 
-  /** A hash of the transitions, the messages and the rough durations of a step, and of which measures rise and fall. */
+  /**
+   * A hash of what a step does: its transitions, the messages that it sends, the rough lengths of its timers and
+   * deadlines, and which numbers rise and fall.
+   */
   #effectsOf({ slots, ticks }: LinkedRun, step: SystemStep, slot: number): number {
     const { system, measures } = this.#runs;
     const { visited, emissions, next } = system.stepIn(step.id, slots)!;

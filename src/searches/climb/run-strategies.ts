@@ -16,19 +16,23 @@ export interface RunStrategy {
   readonly faults: number;
   /** Whether the run delivers messages first when many are in flight. */
   readonly limitsBacklog: boolean;
-  /** The actions to repeat in a cycle, each given by its `ActionHashes.shape`. Disabled actions are skipped. */
+  /**
+   * The actions that the run repeats over and over, each given by a hash that ignores numbers and ids
+   * (`ActionHashes.shape`). Disabled actions are skipped.
+   */
   readonly script: readonly number[];
   /** The index in `script` of the next action to try, modulo the script's length. */
   position: number;
   /**
-   * The action of the only stimulus that the run takes. If that stimulus isn't offered, one of the same shape will do.
+   * The action of the only stimulus that the run takes. If that stimulus isn't offered, one that differs only in its
+   * numbers and ids will do.
    */
   readonly stimulus?: number;
   /** With `limitsBacklog`: whether the run delivers messages first even if only one is in flight. */
   readonly deliversAllFirst?: boolean;
   /**
-   * Whether the run may leave out the stimuli that its script has no use for. Later runs through the same states lack
-   * them, too.
+   * Whether a process that offers many stimuli may offer only the one that `script` needs next, which saves work. The
+   * offer is cached, so later runs through the same local states lack the other stimuli, too.
    */
   readonly isFocused?: true;
   /** Whether the run takes the next fault or repair that is possible. */
@@ -40,11 +44,16 @@ export interface RunStrategy {
  * makes every step slower.
  */
 const inFlightPerProcess = 4;
-/** A run passes a wait for a timeout tick by tick if the wait has fewer ticks than this. */
+/** If the next timeout is fewer ticks away than this, a run takes each tick instead of skipping ahead. */
 const stretchTicksMin = 8;
-/** The chance, in each tick of a longer wait, that a run skips to the last tick before the timeout. */
+/**
+ * The chance, at each tick while the next timeout is far away, that a run skips to the last tick before that timeout.
+ */
 const stretchChance = 0.3;
-/** The lower limit of `stepsPerTick`. After skipping a day, runs must still be long enough for a minute of polls. */
+/**
+ * The lower limit of `stepsPerTick`, from which the length of runs is computed. After one run has skipped a whole day
+ * in one step, later runs must still be long enough for a protocol that polls for a minute.
+ */
 const stepsPerTickMin = 0.05;
 
 /** The chance that a random strategy delivers messages first when many are in flight. */
@@ -56,7 +65,10 @@ const wanderingFaultChances = [0, 0.05, 0.2];
  * once.
  */
 const suddenFaultChance = { first: 0.3, next: 0.7 };
-/** The chance that a script of recent steps ends where its last action occurred before, by the kind of state there. */
+/**
+ * To choose the steps to repeat, `repeating` goes back through a run. Wherever the run's last action occurred before,
+ * it stops with one of these chances: `sameKind` if the state there differs from the last state only in its numbers.
+ */
 const scriptEndChance = { sameKind: 0.8, otherKind: 0.4 };
 /** The chance that a run holds back all steps of a process, instead of one message or one type of action. */
 const holdProcessChance = 0.25;
@@ -77,7 +89,9 @@ const weightRanges = {
 export class RunStrategies {
   readonly #runs: CheckedRuns;
   readonly #random: Random;
-  /** The number of steps so far that have let time pass, and the total number of ticks that passed in them. */
+  /**
+   * The number of steps of all runs so far that have let time pass, and the total number of ticks that passed in them.
+   */
   readonly #waited = { steps: 1, ticks: 1 };
 
   constructor(runs: CheckedRuns, random: Random) {
@@ -85,7 +99,10 @@ export class RunStrategies {
     this.#random = random;
   }
 
-  /** The average number of steps that a tick has taken so far. The average is below 1 if runs have skipped waits. */
+  /**
+   * The average number of steps that it has taken to let one tick pass. It is below 1 if runs have skipped many ticks
+   * in one step.
+   */
   get stepsPerTick(): number {
     return Math.max(stepsPerTickMin, this.#waited.steps / this.#waited.ticks);
   }
@@ -105,8 +122,9 @@ export class RunStrategies {
   }
 
   /**
-   * A strategy that repeats the latest steps of a run, perhaps without one of them, typically back to a state of the
-   * same kind. This keeps up a series of unlucky events, such as one timeout after another.
+   * A strategy that repeats the latest steps of a run, perhaps without one of them, typically back to a state that
+   * differs from the last one only in its numbers. This keeps up a series of unlucky events, such as one timeout after
+   * another.
    */
   repeating(end: LinkedRun, stepsMax: number): RunStrategy {
     const runs = this.#runs;
@@ -142,8 +160,8 @@ export class RunStrategies {
   }
 
   /**
-   * The steps that are enabled at the end of a run. A focused strategy may get only the stimulus that its script needs
-   * next.
+   * The steps that are enabled at the end of a run. With `isFocused`, they may include only one of many stimuli: the
+   * one that the strategy wants to repeat next.
    */
   stepsFor(run: LinkedRun, strategy: RunStrategy): readonly SystemStep[] {
     const { script, position, isFocused } = strategy;
@@ -184,7 +202,8 @@ export class RunStrategies {
         this.#waited.ticks += next.ticks - run.ticks;
       }
       if (wait === undefined && next?.isOutside === false) return next;
-      // Outside the user's bounds, only steps that fairness demands may prolong a wait.
+      // Outside the user's bounds, only steps that fairness demands may keep a run from the liveness goal. Otherwise,
+      // endless stimuli would look like a livelock.
       if (wait && next && (!next.isOutside || wait.goal.fair.of(step.id).length > 0)) {
         next.wait = wait.goal.waitAfter(wait, step);
         if (next.wait !== undefined) return next;
@@ -194,7 +213,10 @@ export class RunStrategies {
     return undefined;
   }
 
-  /** Often replaces a tick by the whole wait for the next timeout, unless the processes have something else to do. */
+  /**
+   * Often replaces a tick by a step that skips to the last tick before the next timeout, unless the processes have
+   * something else to do.
+   */
   #stretched(run: LinkedRun, step: SystemStep, all: readonly SystemStep[]): SystemStep {
     const isWaiting =
       step.action.kind === 'tick' && !all.some(({ action }) => comesBeforeTick(action));
@@ -227,7 +249,8 @@ export class RunStrategies {
     const runs = this.#runs;
     const isRepair = ({ id }: SystemStep) => runs.system.roleOf(id) === 'repair';
     const all = runs.stepsFrom(run);
-    // Each disturbance needs its own histories. So of all faults, only a duplicate is combined with a late message.
+    // Each combination of a fault and held-back steps needs its own record histories, which is costly. So the only
+    // fault that is combined with a held-back message is a duplicate.
     const isLate = ({ id, action }: SystemStep) =>
       run.disturbance
         ? run.disturbance.fault === 'duplicate' && action.kind === 'deliver'
@@ -256,7 +279,10 @@ export class RunStrategies {
     return processes.find(({ id }) => 'process' in action && id === action.process)?.role;
   }
 
-  /** Whether a step spends a fault that has a budget. The environment's slot counts such faults. */
+  /**
+   * Whether a step spends a fault that has a budget. Such faults are counted in the state, at the index
+   * `environmentSlot`.
+   */
   #usesFaultBudget({ slots }: LinkedRun, step: SystemStep): boolean {
     const { system } = this.#runs;
     const slot = system.stateSlots.environmentSlot;
@@ -277,7 +303,8 @@ export class RunStrategies {
     const isFault = ({ id }: SystemStep) => runs.system.roleOf(id) === 'fault';
     const owed = wait && new Set(wait.owed);
     const isOwed = ({ id }: SystemStep) => wait!.goal.fair.of(id).some((one) => owed!.has(one));
-    // Behind a queue that keeps growing, a short wait would look endless.
+    // While looking for a livelock, deliver first if many messages are in flight. Otherwise, a growing queue would
+    // delay the goal forever, and look like a livelock.
     const isCrowded =
       (strategy.limitsBacklog || wait !== undefined) &&
       runs.inFlight(run) > (strategy.deliversAllFirst ? 0 : crowd);
@@ -286,7 +313,8 @@ export class RunStrategies {
       strategy.isFaultDue = isFault(sudden) && random.fraction() < suddenFaultChance.next;
       return sudden;
     }
-    // A wait must end because of its goal, and never because a strategy doesn't finish the round.
+    // If a fair round drags on, take the actions that fairness still demands. The search for a livelock should give up
+    // because the goal was reached, and never because the strategy avoids these actions.
     const isLate = wait !== undefined && wait.age > crowd + 2 * wait.backlog;
     return (
       (isLate ? among(isOwed) : undefined) ??
@@ -325,7 +353,7 @@ export class RunStrategies {
   }
 }
 
-/** A copy of a run that no longer holds any steps back, and no longer tracks a wait for a goal. */
+/** A copy of a run that no longer holds any steps back, and is no longer kept from a liveness goal. */
 export function released(run: LinkedRun): LinkedRun {
   const { disturbance } = run;
   return {
@@ -346,14 +374,18 @@ export function justAfterFault(run: LinkedRun): LinkedRun {
   return released(first);
 }
 
-/** Whether a script takes the first or the last of the actions with the same shape. */
+/**
+ * Whether a strategy takes the first (0) or the last (-1) of several enabled actions that differ only in their numbers
+ * and ids, such as edits of different rows.
+ */
 function sideOf({ seed }: RunStrategy): 0 | -1 {
   return seed % 2 === 0 ? 0 : -1;
 }
 
 /**
- * Whether a run may skip a wait. A list may only fill up if many requests come within one wait. So half of the runs
- * skip no wait, and a run with a script skips only a wait in which nothing else happens.
+ * Whether a run may skip the ticks before the next timeout. A list may only fill up if many requests arrive before a
+ * timeout. So half of the random runs never skip, and a run that repeats a `script` only skips if its latest steps did
+ * nothing but let time pass.
  */
 function maySkip(run: LinkedRun, { seed, script }: RunStrategy): boolean {
   if (script.length === 0) return (seed & 2) === 0;

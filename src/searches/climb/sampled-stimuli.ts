@@ -1,7 +1,7 @@
 /**
- * Leaves out most stimuli of a list that keeps growing. If a role offers one for each item of its data, such as an edit
- * of each of 300 rows, a single step of a run would cost 300 local steps. Every run with fewer stimuli is still a run
- * of the model.
+ * Leaves out most stimuli of a list that keeps growing. If a role offers a stimulus for each item of its data, such as
+ * an edit of each of 300 rows, a single step of a run would cost 300 local steps. Every run with fewer stimuli is still
+ * a run of the model.
  */
 import { getOrMake, groupedBy } from '../../base/maps.ts';
 import { hasClocks, type Model, type StimulusSample } from '../../protocol/model.ts';
@@ -11,8 +11,8 @@ import type { NamedStimulus } from '../../protocol/stimulus-objects.ts';
 import { Random } from '../../base/random.ts';
 
 /**
- * The stimuli of a type are sampled only if a state offers more than this many, and the process has offered more than
- * this many different numbers of them. A fixed set of commands is thus never sampled.
+ * The stimuli of a type are sampled only if a state offers more than this many of them, and if their count has had more
+ * than this many different values in the process's states. A fixed set of commands is thus never sampled.
  */
 const unsampledMax = 12;
 /**
@@ -34,13 +34,16 @@ export class SampledStimuli {
   /** The original model, which offers all stimuli. */
   readonly whole: Model;
   /**
-   * While a focus is set, a new local state with many stimuli offers only the wanted one, if any. The system caches
-   * that offer.
+   * While this is set, a process that has many stimuli in a new local state offers only the one that is named here, if
+   * any. The system caches that offer.
    */
   focus: Focus | undefined;
   readonly #random = new Random(0);
   readonly #wholeLengths = new Set<number>();
-  /** The number of stimuli that may still be offered in unsampled lists. Each sample adds to this credit. */
+  /**
+   * How many stimuli may still be offered in full lists instead of samples. Each sample adds to this credit: see
+   * `wholeLists`.
+   */
   #credit = 0;
 
   constructor(whole: Model) {

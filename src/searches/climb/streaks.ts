@@ -26,7 +26,9 @@ interface Streak {
   isOver: boolean;
 }
 
-/** A streak has this many stimuli at first, and then half as many more each time. */
+/**
+ * A run that repeats one stimulus takes it this many times at first. Each extension then adds half of the count so far.
+ */
 const firstCount = 8;
 
 /** Each extension of a streak multiplies its number of stimuli by this factor. */
@@ -35,11 +37,17 @@ const growthFactor = 1.5;
 const shortCountMax = 2 * firstCount;
 /** The work of a streak that began after a fault counts this many times, so undisturbed streaks grow first. */
 const disturbedCost = 2;
-/** Looking for further stimuli to repeat gets one part of work for this many parts of the cheapest streak. */
+/**
+ * Looking for further stimuli to repeat gets one unit of work for this many units spent on the streak that is next in
+ * line.
+ */
 const streakWorkPerLookWork = 20;
-/** The work charged for each look for further stimuli, on top of the work of its steps. */
+/** The work charged for each search for further stimuli to repeat, on top of the work of its steps. */
 const workPerLook = 100;
-/** The searches from a streak that still grows may take at most this share of its work. */
+/**
+ * The searches for bugs from the end of a streak may take at most this share of the streak's work, as long as its data
+ * still grows.
+ */
 const searchShareMax = 0.5;
 
 /**
@@ -88,7 +96,7 @@ export class Streaks {
     if (streak.count === firstCount && streak.delivers === 'if many' && runs.inFlight(last) > 0)
       for (const delivers of ['always', 'last'] as const)
         this.#all.push(this.#newStreak(streak.start, streak.strategy.stimulus!, delivers));
-    // A search through a long wait may cost far more than the streak has.
+    // A search through the ticks of a long timeout may cost far more than building the streak did.
     const isCostly = !streak.isOver && streak.searchWork > searchShareMax * streak.work;
     if (streak.count <= shortCountMax || isCostly) return;
     let work = yield* probe(climber, this.#waits, last);
@@ -134,7 +142,8 @@ export class Streaks {
       )
       .map(({ strategy }) => strategy.stimulus!);
     for (const { id } of run ? stimuliAmong(runs.stepsFrom(run), run) : []) {
-      // A stimulus with an id has a new action each time, and the same fault can hit another message.
+      // The same stimulus can appear as many actions: it may carry a new id each time, or follow the same fault on
+      // another message. So limit the streaks whose stimuli differ only in their ids.
       const alike = known.filter((one) => runs.hashesOf(one).shape === runs.hashesOf(id).shape);
       if ((known.includes(id) && !run!.disturbance) || alike.length > stimuliMax) continue;
       this.#all.push(this.#newStreak(run!, id, 'if many'));

@@ -1,9 +1,9 @@
 /**
- * The plain search, spread over several processes that each own a share of the states.
+ * The plain search, spread over several operating-system processes that each own a share of the states.
  *
  * Proves: the same as the plain search, except for liveness properties, since no process has the whole graph. States
  * outside the constraint or at the maximum depth aren't tested for deadlocks.
- * Rests on: all processes having the same model and options, which they compare by digests before they begin.
+ * Rests on: all processes having the same model and options, which they compare by hashes before they begin.
  */
 import type { AidedOptions, AsyncCheckOptions } from '../options.ts';
 import {
@@ -34,14 +34,17 @@ import { modelParts } from '../../engine/verdict/checkpoint.ts';
 import { safetyOf } from '../../engine/verdict/property-kinds.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 
-/** The options of a search by several processes. */
+/** The options of a search that is distributed over several operating-system processes. */
 export interface ClusterOptions extends Omit<AsyncCheckOptions, 'symbolic'> {
   readonly link: ShardLink;
-  /** Further inputs that have to be the same for all processes, by name. */
+  /** Further inputs that have to be the same for all processes of the cluster, by name. */
   readonly inputs?: Readonly<Record<string, string>>;
-  /** Hashes a text. The processes compare hashes, so that the spec itself isn't sent. */
+  /** Hashes a text. The processes of the cluster compare hashes, so that the spec itself isn't sent. */
   readonly digest: (text: string) => string;
-  /** The number of states that every process explores first. Only tests change it. */
+  /**
+   * The number of states that every process of the cluster explores on its own, to decide how to divide the states.
+   * Only tests change it.
+   */
   readonly sampledStates?: number;
 }
 
@@ -69,7 +72,10 @@ export class ClusterRun {
     this.#merging = Merging.ofData(options.compareAll);
   }
 
-  /** Searches until the processes agree that no chart or property distinguishes merged states. */
+  /**
+   * Runs the distributed search. It is repeated for as long as a chart or a property turns out to distinguish local
+   * states that were merged.
+   */
   async run(): Promise<void> {
     try {
       for (let round = 0; ; round += 1) {
@@ -82,7 +88,8 @@ export class ClusterRun {
       if (error instanceof Interrupted) return;
       throw error;
     }
-    // Building a trace may add entries to the tables, which the other processes needn't know.
+    // Building a trace may compute new local steps. The search is over, so the other processes needn't compute them
+    // too.
     this.#system.isFrozen = false;
     const { failure, ending } = this.#search;
     if (failure !== undefined) throw new SpecError(failure.error, this.#traceTo(failure));
@@ -174,7 +181,8 @@ export class ClusterRun {
   }
 
   /**
-   * Looks for a loop in which time stops. No process has the whole graph, so each one searches the first states again.
+   * Looks for a loop in which time stops. No process of the cluster has the whole graph, so each one searches the first
+   * states again on its own.
    */
   #stoppedTime(): ReturnType<SearchRun['stoppedTime']> {
     if (this.#model.time.timeouts !== 'timed') return undefined;
@@ -209,5 +217,5 @@ export class ClusterRun {
   }
 }
 
-/** The number of states that each process searches for a loop in which time stops. */
+/** The number of states that each process of the cluster searches on its own for a loop in which time stops. */
 const stoppedTimeStatesMax = 100_000;

@@ -3,15 +3,15 @@ import { Checker, type Check } from '../../engine/explore/checks.ts';
 import type { ShardLog, StateFound } from './shard-log.ts';
 
 /**
- * Checks the properties on one shard's states in a distributed search. A property is no longer checked after the
- * breadth-first level in which any shard has found a trace for it.
+ * Checks the properties on one process's share (*shard*) of the states of a distributed search. A property is no longer
+ * checked after the breadth-first level in which any shard has found a trace for it.
  */
 export class ShardChecks {
   readonly checker: Checker;
-  /** The findings that all shards agreed on. */
+  /** The violations and witnesses that all processes of the cluster have agreed to report. */
   readonly accepted: StateFound[] = [];
   readonly #log: ShardLog;
-  /** What this shard has found in the current level. */
+  /** The violations and witnesses that this process has found at the current depth of the breadth-first search. */
   #found: StateFound[] = [];
   #hasToldFailure = false;
 
@@ -67,7 +67,10 @@ export class ShardChecks {
     return found;
   }
 
-  /** Chooses one of all shards' findings for each check, the same in every process. */
+  /**
+   * Chooses one violation or witness for each property among those that all shards have found. Every process of the
+   * cluster makes the same choice.
+   */
   accept(all: readonly StateFound[]): readonly StateFound[] {
     const sorted = all.toSorted((one, other) => (textOf(one) < textOf(other) ? -1 : 1));
     const chosen = sorted.filter(

@@ -7,29 +7,35 @@ import {
 } from './shard-log.ts';
 import type { SharedTables } from './shared-tables.ts';
 
-/** The number of integers in a full frame, unless the link carries less. */
+/**
+ * The most integers in one batch of states (a *frame*) that is sent to another process, unless the connection has a
+ * lower limit.
+ */
 const frameLengthMax = 2 ** 17;
 
-/** Sends states to the shards that own them, in batches called frames, and receives the states that this shard owns. */
+/**
+ * Each process of a cluster stores one share of the states, its *shard*. This class sends the other states to their
+ * shards, in batches called *frames*, and receives the states of this shard.
+ */
 export class ShardFrames {
   readonly #link: ShardLink;
   readonly #log: ShardLog;
   readonly #round: number;
   readonly #tables: SharedTables;
-  /** The states to send, by shard. */
+  /** For each shard, the packed states that are waiting to be sent to it. */
   readonly #outgoing: { words: Int32Array; length: number }[];
-  /** The number of frames sent in this level, by shard. */
+  /** For each shard, how many batches of states were sent to it at the current depth of the search. */
   #sent: number[];
   /**
-   * For each sending process, the sequence numbers of the frames received in this level. They reveal duplicates,
-   * because a server can store a frame twice.
+   * For each sending process, the sequence numbers of the batches of states received at the current depth of the
+   * search. They reveal duplicates, because the server that relays the batches can store one twice.
    */
   readonly #received = new Map<string, Set<number>>();
   readonly #lengthMax: number;
   readonly #held: HeldBack;
   #level = 0;
 
-  /** @param round - The number of earlier searches over the same link. */
+  /** @param round - How often the search has been restarted over the same connection. */
   constructor(link: ShardLink, log: ShardLog, round: number, tables: SharedTables) {
     this.#link = link;
     this.#held = heldBackFrom(link);
@@ -48,7 +54,7 @@ export class ShardFrames {
     this.#received.clear();
   }
 
-  /** Queues a packed state for the shard that owns it, together with `parent`, the hash of its predecessor. */
+  /** Queues a packed state for the shard that stores it, together with `parent`, the hash of its predecessor. */
   add(shard: number, words: Int32Array, offset: number, parent: number): void {
     const { wordCount } = this.#tables.layout;
     const outgoing = this.#outgoing[shard]!;
@@ -65,7 +71,10 @@ export class ShardFrames {
     if (outgoing.length + wordCount >= this.#lengthMax) this.#send(shard, this.#tables.position);
   }
 
-  /** Sends all states of the level, and tells the others how many frames there were. */
+  /**
+   * Sends the remaining states of the current depth of the search, and tells the other processes how many batches to
+   * expect.
+   */
   endLevel(): void {
     this.sendAll();
     const level = this.#level;
@@ -73,7 +82,7 @@ export class ShardFrames {
   }
 
   /**
-   * Sends all queued states to the shards that own them.
+   * Sends all queued states to the shards that store them.
    *
    * @param position - The `SharedTables.position` at which the states were packed.
    */
@@ -96,14 +105,14 @@ export class ShardFrames {
   }
 
   /**
-   * Whether the states of this level still have to be sent. False if this process replaces one that had already sent
-   * them.
+   * Whether the states of the current depth still have to be sent. False if this process replaces a failed one that had
+   * already sent them.
    */
   get #isNew(): boolean {
     return this.#log.noteOf('sent', this.#level) === undefined;
   }
 
-  /** Whether all states that the other shards have sent in this level were received. */
+  /** Whether this process has received all states of the current depth that the other shards have sent to it. */
   get areComplete(): boolean {
     const { shard } = this.#link;
     return this.#outgoing.every((_, from) => {
@@ -114,11 +123,11 @@ export class ShardFrames {
   }
 
   /**
-   * Reads the next frame of states. A frame of a later level, or one that needs tables not yet computed here, is kept
-   * for later.
+   * Reads the next batch of states from another process. A batch is kept for later if it belongs to a greater depth, or
+   * refers to local states that this process hasn't computed yet.
    *
-   * @param store - Called with each state, packed as they are now, and the hash of the state before it.
-   * @returns Whether a frame was read.
+   * @param store - Called with each state, packed in the current layout, and the hash of its predecessor.
+   * @returns Whether a batch was read.
    */
   read(store: (state: Int32Array, parent: number) => void): boolean {
     this.#held.frame ??= this.#link.nextFrame();

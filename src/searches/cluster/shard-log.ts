@@ -13,21 +13,27 @@ export class ShardLog {
   readonly #held: HeldBack;
   readonly #round: number;
   readonly #about: Inputs;
-  /** The spec and options that the first process of the job has announced. All other processes must have the same. */
+  /**
+   * The spec and options that the first process to join the search has announced. All other processes must have the
+   * same.
+   */
   #jobAbout: Inputs | undefined;
-  /** The process that works on each shard. */
+  /** For each shard, the id of the process that currently works on it. */
   readonly #runs = new Map<number, string>();
-  /** The first note of each kind for each level and shard (see `subjectOf`), with its position in the log. */
+  /** The first log entry of each kind for each depth and shard (see `subjectOf`), with its position in the log. */
   readonly #notes = new Map<string, { readonly note: Note; readonly order: number }>();
-  /** The position in the log of the first note that says that a process has run out of memory. */
+  /** The position in the log of the first entry that says that a process has run out of memory. */
   #fullOrder = Infinity;
   #count = 0;
   #toldCount = 0;
-  /** The number of the last note of each process. A server can store a note twice. */
+  /**
+   * The sequence number of the last log entry from each process. It reveals duplicates, because the server that relays
+   * the log can store an entry twice.
+   */
   readonly #lastNumbers = new Map<string, number>();
 
   /**
-   * @param round - The number of earlier searches over the same link.
+   * @param round - How often the search has been restarted over the same connection.
    * @param about - The inputs that the result depends on. They must be the same for all processes.
    */
   constructor(link: ShardLink, round: number, about: Inputs) {
@@ -38,10 +44,10 @@ export class ShardLog {
     this.tell({ kind: 'join', about });
   }
 
-  /** Whether this process has caught up: it has read all notes that were in the log before it joined. */
+  /** Whether this process has caught up: it has read all entries that were in the shared log before it joined. */
   get isCurrent(): boolean {
     const { shard, run } = this.#link;
-    // Once there is a note of the next search, there are no more of this one.
+    // An entry from a later restart of the search also means that all entries of this search have been read.
     return this.#runs.get(shard) === run || (this.#held.note?.round ?? 0) > this.#round;
   }
 
@@ -52,11 +58,11 @@ export class ShardLog {
   }
 
   /**
-   * Reads the next note.
+   * Reads the next entry of the shared log.
    *
-   * @param compute - Computes the table entries that the states of an `ask` note need. Returns the error if the spec
-   * throws one.
-   * @returns Whether there was a note, perhaps of an earlier search.
+   * @param compute - Computes the local steps that the states in an `ask` entry need. Returns the error if the spec
+   *   throws one.
+   * @returns Whether there was an entry, perhaps from before a restart of the search.
    * @throws FaultlineError `FL407` if this process can't work with the others.
    */
   read(compute: (states: readonly StateFound[]) => ShardError | undefined): boolean {
@@ -74,7 +80,7 @@ export class ShardLog {
       const failure = compute(note.states);
       if (failure !== undefined) this.failure = { ...failure, order: this.#count };
     }
-    // A process that has been replaced may still send notes.
+    // Ignore log entries from a process whose shard another process has taken over.
     else if (this.#runs.get(note.shard) === note.run) this.#keep(note);
     return true;
   }
@@ -82,7 +88,8 @@ export class ShardLog {
   #noteJoin({ shard, run, about }: NoteAbout<'join'>): void {
     const link = this.#link;
     this.#jobAbout ??= about;
-    // Only the process that differs has to end, not those that were there before it.
+    // If a process joins with a different spec or options, only that process has to end, not those that were there
+    // before it.
     const isOther = differenceIn(this.#jobAbout, about) !== undefined;
     if (isOther && run !== link.run) return;
     const different = differenceIn(this.#jobAbout, this.#about);
@@ -107,9 +114,10 @@ export class ShardLog {
   }
 
   /**
-   * Whether the search ends in this level, with an error or because a process has no more memory.
+   * Whether the search ends at this depth, with an error or because a process has no more memory.
    *
-   * A process that replaces another one knows the error early. It needs all levels before the error to find the path.
+   * A process that replaces a failed one reads the error from the log early. It still has to work through all depths
+   * before the error, to find the path to it.
    */
   endsIn(level: number): boolean {
     const end = this.#orderOfAll('stored', level);
@@ -117,7 +125,7 @@ export class ShardLog {
     return level >= this.failure.at.level && this.failure.order < end;
   }
 
-  /** The note of one kind that a shard, by default this one, has sent about a breadth-first level, if any. */
+  /** The log entry of one kind that a shard, by default this one, has sent about one depth of the search, if any. */
   noteOf<Kind extends LevelKind>(
     kind: Kind,
     level: number,
@@ -127,7 +135,8 @@ export class ShardLog {
   }
 
   /**
-   * The notes of one kind from all shards about a breadth-first level. Undefined until every shard has sent its note.
+   * The log entries of one kind from all shards about one depth of the search. Undefined until every shard has sent its
+   * entry.
    */
   notesOfAll<Kind extends LevelKind>(
     kind: Kind,
@@ -138,7 +147,8 @@ export class ShardLog {
   }
 
   /**
-   * The predecessor of a state on the path to a finding, once the process that owns the predecessor has announced it.
+   * The predecessor of a state on the path to a finding, once the process that stores the predecessor has announced it
+   * in the shared log.
    */
   parentOf(finding: number, { level }: StateFound): StateFound | undefined {
     const entry = this.#notes.get(`parent ${finding} ${level - 1}`);
@@ -150,8 +160,8 @@ export class ShardLog {
   }
 
   /**
-   * The position in the log at which every shard has sent its note of one kind about a level. Infinite if one is
-   * missing.
+   * The position in the log by which every shard has sent its entry of one kind about a depth of the search. Infinite
+   * if an entry is missing.
    */
   #orderOfAll(kind: LevelKind, level: number): number {
     const orders = this.#shards.map(
@@ -162,15 +172,18 @@ export class ShardLog {
 }
 
 /**
- * A note and a frame that were read from the connection before they could be used. They may belong to the next search
- * over that connection.
+ * A log entry and a batch of states that were read from the connection before they could be used. They may belong to
+ * the next restart of the search.
  */
 export interface HeldBack {
   note?: Note | undefined;
   frame?: Frame | undefined;
 }
 
-/** The {@link HeldBack} of a connection. All searches over that connection get the same object. */
+/**
+ * The log entry and the batch of states that were read from a connection but not used yet. All searches over that
+ * connection get the same object.
+ */
 export const heldBackFrom = memoize((_: ShardLink): HeldBack => ({}));
 
 /** The inputs that the result of a search depends on, by name. */
@@ -183,15 +196,15 @@ export interface ShardError {
 }
 
 /**
- * The kinds of notes that every shard sends once per breadth-first level. `separated` is only sent at the end, as level
- * 0.
+ * The kinds of log entries that every shard sends once for each depth of the search. `separated` is only sent at the
+ * end, and is stored under depth 0.
  */
 type LevelKind = 'sent' | 'stored' | 'separated';
 
 type NoteAbout<Kind> = Extract<Note, { readonly kind: Kind }>;
 
 /**
- * A key for what a note is about, such as `stored 3 1` for level 3 of shard 1. Only the first note with each key
+ * A key for what a log entry is about, such as `stored 3 1` for depth 3 of shard 1. Only the first entry with each key
  * counts.
  */
 function subjectOf(note: NoteAbout<LevelKind | 'parent'>): string {
@@ -222,53 +235,59 @@ function replaced(shard: number): FaultlineError {
 
 /** The connection of one process to the others of a distributed search. */
 export interface ShardLink {
-  /** The shard of this process, from 0. */
+  /** The index of this process's share (*shard*) of the states, from 0. */
   readonly shard: number;
   readonly shardCount: number;
-  /** Identifies this process among all that have worked on the shard. */
+  /** A unique id of this process. It tells the process from earlier ones that have worked on the same shard. */
   readonly run: string;
   /**
-   * Sends a note to every process, this one included. All processes receive all notes in the same order, starting with
-   * the first. Anything that was sent before the note arrives before it.
+   * Appends an entry to the shared log, which every process reads, this one included. All processes receive all entries
+   * in the same order, starting with the first. Anything that was sent before the entry arrives before it.
    */
   readonly tell: (note: Note) => void;
-  /** Sends states to a shard. Its process receives all frames that were ever sent to it. */
+  /**
+   * Sends a batch of states to a shard. A process that takes over the shard receives all batches that were ever sent to
+   * it.
+   */
   readonly send: (shard: number, frame: Frame) => void;
-  /** The next note, if it has arrived. */
+  /** The next entry of the shared log, if it has arrived. */
   readonly nextNote: () => Note | undefined;
   readonly nextFrame: () => Frame | undefined;
-  /** The maximum number of integers in a frame, if there is a limit. */
+  /** The maximum number of integers in one batch of states, if the connection has a limit. */
   readonly frameLengthMax?: number;
   /** Waits until something may have arrived since the last call. It can reject to stop the search. */
   readonly arrival: () => Promise<void>;
 }
 
-/** The process that sent a note or a frame. */
+/** The process that sent a log entry or a batch of states. */
 interface Sender {
   readonly shard: number;
   readonly run: string;
-  /** The number of earlier searches over the same link. */
+  /** How often the search has been restarted over the same connection. */
   readonly round: number;
   /**
-   * The sequence number among the sender's notes in this search, or its frames to one shard in one level. Equal numbers
-   * mean duplicates.
+   * A sequence number, by which duplicates are recognized. It counts the sender's log entries in this search, or its
+   * batches of states to one shard at one depth.
    */
   readonly number: number;
 }
 
-/** A batch of states that one process sends to the shard that owns them. */
+/** A batch of states that one process sends to the shard that stores them. */
 export interface Frame extends Sender {
   readonly level: number;
   /**
-   * The number of `ask` notes that the sender had processed. A receiver can only decode `words` once it has processed
-   * as many.
+   * The version of the sender's tables of local states: how many `ask` entries of the log it had processed. A receiver
+   * can only decode `words` once it has processed as many.
    */
   readonly position: number;
   /** The packed states, each followed by the hash of the state from which it was found. */
   readonly words: Int32Array;
 }
 
-/** An entry in the log that all processes of a distributed search share, such as "my shard has finished this level". */
+/**
+ * An entry in the log that all processes of a distributed search share, such as "my shard has finished this depth of
+ * the search".
+ */
 export type Note = Sender & NoteBody;
 
 /** The content of an entry in the shared log of a distributed search, without its sender. */
@@ -278,11 +297,11 @@ export type NoteBody =
    */
   | { readonly kind: 'join'; readonly about: Inputs }
   /**
-   * Asks all processes to compute the table entries that these states need, in this order, so that their tables stay
-   * equal.
+   * Asks all processes to compute the local steps that these states need, in this order, so that all give the same ids
+   * to new local states.
    */
   | { readonly kind: 'ask'; readonly states: readonly StateFound[] }
-  /** All states of the level have been sent, in this many frames to each shard. */
+  /** The sender has sent all its states of this depth. `frames` has the number of batches for each shard. */
   | { readonly kind: 'sent'; readonly level: number; readonly frames: readonly number[] }
   | LevelResult
   /** The process has no more memory. */
@@ -291,10 +310,15 @@ export type NoteBody =
   | { readonly kind: 'failed'; readonly at: StateFound; readonly error: ErrorData }
   /** Announces the predecessor of a state on the path to a finding, so that all processes can build the trace. */
   | { readonly kind: 'parent'; readonly finding: number; readonly state: StateFound }
-  /** Names the roles and monitors that can tell merged states apart. If there are any, the search is repeated. */
+  /**
+   * Names the roles and monitors that behave differently in local states that were merged. If there are any, the search
+   * is repeated.
+   */
   | { readonly kind: 'separated'; readonly names: readonly string[] };
 
-/** The note that a shard sends when it has received, stored and checked all its states of a breadth-first level. */
+/**
+ * The log entry that a shard sends when it has received, stored and checked all its states of one depth of the search.
+ */
 export interface LevelResult {
   readonly kind: 'stored';
   readonly level: number;
@@ -302,7 +326,10 @@ export interface LevelResult {
   /** The memory for all states of the shard. */
   readonly bytes: number;
   readonly found: readonly StateFound[];
-  /** How many `ask` notes this shard has processed. `digest` is the hash of its tables after them. */
+  /**
+   * How many `ask` entries of the log this shard has processed. `digest` is the hash of its tables of local steps after
+   * them, which must be equal in all processes.
+   */
   readonly position: number;
   readonly digest: number;
 }
@@ -313,7 +340,7 @@ interface ErrorData {
   readonly fix: string;
 }
 
-/** The counts of states in a distributed search, for one shard and level or in total. */
+/** The counts of states in a distributed search, for one shard at one depth, or in total. */
 export interface ShardTally {
   readonly distinct: number;
   readonly generated: number;

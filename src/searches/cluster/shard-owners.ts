@@ -22,11 +22,17 @@ export interface OwnerOptions {
   readonly link: Pick<ShardLink, 'shardCount'>;
   readonly limits: Pick<Limits, 'depthMax'>;
   readonly constraint?: StateTest | undefined;
-  /** The number of states that every process explores first. Only tests change it. */
+  /**
+   * The number of states that every process of the cluster explores on its own, to decide how to divide the states.
+   * Only tests change it.
+   */
   readonly sampledStates?: number | undefined;
 }
 
-/** The number of states that every process explores first, to fill its tables and to choose the owners. */
+/**
+ * The number of states that every process of the cluster first explores on its own, to compute the common local steps
+ * and to decide how to divide the states among the shards.
+ */
 const sampledStates = 50_000;
 
 /**
@@ -51,14 +57,15 @@ export function ownersFor(options: OwnerOptions): OwnerOf {
   } catch (error) {
     const isAboutAll = error instanceof FaultlineError && ['FL401', 'FL405'].includes(error.code);
     if (isAboutAll || !(error instanceof FaultlineError)) throw error;
-    // The search will find a shortest path to this error.
+    // The spec has thrown an error. Put all states into one shard: the real search will meet the error again, with a
+    // shortest path to it.
     return () => 0;
   }
 }
 
 /**
- * Divides states among shards by the values of a few slots. A step that changes none of them stays in its shard, so
- * few steps have to be sent.
+ * Divides states among shards by a few entries (slots) of the state array, such as the local states of two of the
+ * protocol's processes. A step that changes none of them stays in its shard, so few states have to be sent.
  *
  * The slots are chosen by measurement: one after the other, as long as the sum of two costs decreases. These are the
  * share of steps that leave their shard, and how much the largest shard exceeds the mean.

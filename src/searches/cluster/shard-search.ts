@@ -26,15 +26,15 @@ import {
 } from '../../engine/explore/transition-system.ts';
 
 /**
- * The maximum number of states in one `ask` note, which asks all processes to compute the table entries that these
- * states need.
+ * The maximum number of states in one `ask` entry of the shared log. Such an entry asks all processes to compute the
+ * local steps that these states need.
  */
 const askedStatesMax = 256;
 const statesPerSlice = 1000;
 
 /** The path to a violation, a witness or an error that a distributed search has found. */
 export interface PathFound {
-  /** The slots of all stored states, from an initial state on. */
+  /** The states on the path, from an initial state on, each in array form. */
   readonly path: readonly Int32Array[];
   /** The successor of the path's last state, if the finding is about a step or about a state outside the constraint. */
   readonly last: Int32Array | undefined;
@@ -44,7 +44,7 @@ export interface PathFound {
 export interface ShardSearchOptions {
   readonly system: TransitionSystem;
   readonly link: ShardLink;
-  /** The number of earlier searches over the same link. */
+  /** How often the search has been restarted over the same connection. */
   readonly round: number;
   /** The inputs that the result depends on, by name. They must be the same for all processes. */
   readonly about: Inputs;
@@ -52,39 +52,47 @@ export interface ShardSearchOptions {
   readonly limits: Limits;
   /** States outside the constraint are checked, but neither counted nor expanded. */
   readonly constraint?: StateTest | undefined;
-  /** Whether the search can stop at the end of a level with this finding. */
+  /** Whether the search can stop after this violation or witness, once the current depth is finished. */
   readonly stopAfter: (finding: { readonly check: number }) => boolean;
   /** Whether the process is running out of memory for other things than stored states, such as the JavaScript heap. */
   readonly isShortOfMemory?: (() => boolean) | undefined;
   /**
-   * Called at the end of the search. Names the roles and monitors that can tell states apart that this process has
-   * merged.
+   * Called at the end of the search. Names the roles and monitors that behave differently in local states that this
+   * process has merged.
    */
   readonly compare: () => readonly string[];
   /** Called regularly. It can reject to stop the search. */
   readonly pause: () => Promise<void>;
-  /** The number of states that every process explores first. Only tests change it. */
+  /**
+   * The number of states that every process of the cluster explores on its own, to decide how to divide the states.
+   * Only tests change it.
+   */
   readonly sampledStates?: number | undefined;
 }
 
 /**
- * One part of a breadth-first search that several processes share. A process stores and expands the states of its
- * shard, and sends the others to their owners.
+ * One process's part of a breadth-first search that a cluster shares. The process stores and expands its share of the
+ * states, its *shard*, and sends other states to the processes that store them.
  *
- * All processes have equal tables, so the numbers in a state mean the same to all: see `SharedTables`. A level ends
- * once every shard has stored its states. All decisions depend on notes only, so every process makes the same.
+ * All processes give the same ids to local states and messages, so a state means the same to all: see `SharedTables`.
+ * The search goes on to the next depth once every shard has stored its states. All decisions depend only on a shared
+ * log, so every process makes the same ones.
  *
- * A process that replaces another one reads all notes and frames from the beginning. It expands the states of finished
- * levels again, but sends nothing about them.
+ * A process that replaces a failed one reads the log and all states that were sent to its shard from the beginning. It
+ * expands the states of finished depths again, but sends nothing about them.
  *
- * Cost: as for `BreadthFirst`, and for each step to another shard 4 bytes per word, 4 for the parent, and one probe.
+ * Cost: as for `BreadthFirst`, and for each step to another shard 4 bytes per word of the state, 4 for its predecessor,
+ * and one lookup in a hash table.
  */
 export class ShardSearch {
   ending: Ending | undefined;
   readonly findings: (PathFound & { readonly check: number })[] = [];
   /** The error that ended the search, and the path to the state in which it occurred. */
   failure: (PathFound & { readonly error: FaultlineError }) | undefined;
-  /** The roles and monitors that can tell merged states apart. If there are any, the search has to be repeated. */
+  /**
+   * The roles and monitors that behave differently in local states that were merged. If there are any, the search has
+   * to be repeated.
+   */
   separated: readonly string[] = [];
   /** Whether states at the maximum depth were not expanded. */
   depthCut = false;
@@ -96,22 +104,25 @@ export class ShardSearch {
   readonly #frames: ShardFrames;
   readonly #checks: ShardChecks;
   readonly #ownerOf: OwnerOf;
-  /** The states of this shard. The parent of each is the hash of the state from which it was found. */
+  /**
+   * The states of this shard. For each one's predecessor, it holds a hash instead of an index, because the predecessor
+   * may be in another shard.
+   */
   readonly #store: StateStore;
   readonly #tables: SharedTables;
   readonly #sink: Successors;
   readonly #recent: RecentStates;
   readonly #deadlocks: Deadlocks;
 
-  /** The index of the first state of each level, including the one that is being found. */
+  /** For each depth of the search, including the current one, the index in `#store` of its first state. */
   readonly #levels: number[] = [0];
-  /** The results of all shards in the finished levels. */
+  /** The counts of states of all shards, summed over the finished depths of the search. */
   #total: ShardTally = { distinct: 0, generated: 0, constrained: 0, stuck: 0 };
   #bytes = 0;
   #depth = 0;
-  /** The number of states in the last finished level. */
+  /** The number of states of all shards at the last finished depth. */
   #frontier = 0;
-  /** The results of this shard in the current level. */
+  /** The counts of states of this shard at the current depth. */
   #tally = { generated: 0, constrained: 0, stuck: 0 };
   /** The number of stored states that have been checked. */
   #checkedCount = 0;
@@ -126,7 +137,7 @@ export class ShardSearch {
     this.#recent = new RecentStates(system.memory);
     this.#ownerOf = ownersFor(options);
     system.initial(this.#sink);
-    // All processes have the initial states, so one of them counts for all.
+    // All processes generate the initial states, so only the first shard counts them.
     if (link.shard === 0) this.#tally.generated = this.#sink.generated;
     this.#deadlocks = new Deadlocks(system);
     this.#tables = new SharedTables(system);
@@ -146,7 +157,7 @@ export class ShardSearch {
     return this.#total.stuck;
   }
 
-  /** The counts and the memory of all shards, up to the last finished level. */
+  /** The counts and the memory of all shards, up to the last finished depth of the search. */
   progress(): Progress {
     return {
       distinct: this.#total.distinct,
@@ -163,7 +174,7 @@ export class ShardSearch {
    * @throws FaultlineError `FL407` if the processes can't work together.
    */
   async run(): Promise<void> {
-    // Notes can change the packing of states, so the initial ones are stored first.
+    // Store the initial states before reading the shared log, because its entries can change how states are packed.
     this.#keepSuccessors(undefined);
     await this.#until(() => this.#log.isCurrent);
     let ending = await this.#findLevel();
@@ -185,12 +196,15 @@ export class ShardSearch {
     return this.#levels.length - 1;
   }
 
-  /** Whether the search ends in the current level, with an error or because a process has no more memory. */
+  /** Whether the search ends at the current depth, with an error or because a process has no more memory. */
   get #isOver(): boolean {
     return this.#log.endsIn(this.#level);
   }
 
-  /** Finds the states of the next level: the initial states, or the successors of the last level. */
+  /**
+   * Finds the states at the next depth of the search: the initial states, or the successors of the states at the last
+   * depth.
+   */
   async #findLevel(): Promise<Ending | undefined> {
     const level = this.#level;
     const log = this.#log;
@@ -229,7 +243,7 @@ export class ShardSearch {
     if (this.#hasToldFull) this.#log.tell({ kind: 'full' });
   }
 
-  /** Asks all processes to compute the table entries that this shard's waiting states need. */
+  /** Asks all processes to compute the missing local steps that keep states of this shard from being expanded. */
   #ask(): void {
     const states = this.#tables.takeAsks().map((state) => this.#describe(state));
     for (let from = 0; from < states.length; from += askedStatesMax) {
@@ -238,8 +252,8 @@ export class ShardSearch {
   }
 
   /**
-   * Expands a state. If a table entry that it needs is missing, the state waits until all processes have computed that
-   * entry.
+   * Expands a state. If a local step that it needs hasn't been computed, the state waits until all processes have
+   * computed that step.
    */
   #expand(state: number): void {
     const { layout } = this.#store;
@@ -302,7 +316,8 @@ export class ShardSearch {
     const store = this.#store;
     const sink = this.#sink;
     const parent = state === undefined ? 0 : this.#hashOf(state);
-    // A state outside the constraint isn't stored, so each occurrence counts.
+    // Skip recently seen successors only if there is no constraint. A state outside the constraint isn't stored, and
+    // has to be counted each time it occurs.
     if (constraint === undefined) this.#recent.dropRecent(sink);
     const slots = new Int32Array(layout.slotCount);
     for (let item = 0; item < sink.count; item += 1) {
@@ -384,7 +399,7 @@ export class ShardSearch {
   }
 
   /**
-   * The states on the path to a finding. Going backward, the process that owns each predecessor announces it to the
+   * The states on the path to a finding. Going backward, the process that stores each predecessor announces it to the
    * others.
    *
    * @param finding - Identifies the finding.
@@ -403,7 +418,9 @@ export class ShardSearch {
     }
   }
 
-  /** Looks for the predecessor of a state among this shard's states. Undefined if another shard owns it. */
+  /**
+   * Looks for the predecessor of a state among this shard's states. Undefined if another shard stores that predecessor.
+   */
   #parentOf({ level, slots, parent }: StateFound): StateFound | undefined {
     const wanted = Int32Array.from(slots);
     const sink = this.#sink;
@@ -430,7 +447,7 @@ export class ShardSearch {
     return [...new Set(log.notesOfAll('separated', 0)!.flatMap(({ names }) => names))].sort();
   }
 
-  /** Processes the notes and states that arrive from other processes, until a condition is true. */
+  /** Processes the log entries and states that arrive from other processes, until a condition is true. */
   async #until(condition: () => boolean): Promise<void> {
     this.#read();
     while (!condition()) {
@@ -446,11 +463,14 @@ export class ShardSearch {
       const hash = this.#system.hashOf(state, 0);
       if (!this.#store.has(state, 0, hash)) this.#store.addHere(hash, parent);
     };
-    // Notes come first, as frames may depend on them.
+    // Read log entries first, because a batch of states may refer to local states that a log entry introduces.
     while (this.#log.read(compute) || this.#frames.read(store)) this.#checkNew();
   }
 
-  /** Computes the table entries that the states of an `ask` note need. Returns the error if the spec throws one. */
+  /**
+   * Computes the local steps that the states in an `ask` entry of the log need. Returns the error if the spec throws
+   * one.
+   */
   #compute(states: readonly StateFound[]): ShardError | undefined {
     const { position } = this.#tables;
     let at = states[0]!;

@@ -14,30 +14,36 @@ interface Waiting {
 }
 
 /**
- * Keeps the tables of local states and steps equal in all processes of a distributed search. A process that lacks an
- * entry sends an `ask` note, and all processes compute the entries in the order of these notes, so they assign the same
- * numbers. At other times, the tables are frozen.
+ * Keeps the tables of local states and steps equal in all processes of a distributed search. A process that lacks a
+ * step writes an `ask` entry to the shared log. All processes compute the missing steps in the order of the log, so
+ * they assign the same ids. At other times, the tables are frozen.
  */
 export class SharedTables {
-  /** The number of `ask` notes processed so far, which serves as the version of the tables. */
+  /**
+   * The version of the tables: how many requests to compute missing steps (`ask` entries of the shared log) have been
+   * processed.
+   */
   position = 0;
   readonly #system: TransitionSystem;
   /**
-   * A deadlock test used only for `ask` notes. Its cache decides which entries get computed, so it must be equal in all
-   * processes.
+   * A deadlock test that is only used in {@link compute}. Its cache decides which local steps get computed, so all
+   * processes must run it on the same states.
    */
   readonly #deadlocks: Deadlocks;
   readonly #sink = new Successors();
-  /** The hash of the tables after each `ask` note. */
+  /** The hash of the tables of local steps after each call of {@link compute}, to verify that all processes agree. */
   readonly #digests = [0];
   /**
-   * Each layout of packed states, with the `position` from which it applies. The layout only changes when the tables
-   * grow.
+   * Each way in which states have been packed into bits, with the version of the tables (`position`) from which it
+   * applies. The packing only changes when the tables grow.
    */
   readonly #layouts: { readonly from: number; readonly layout: StateLayout }[];
-  /** The states that can't be expanded yet, grouped by the table entry that they lack. */
+  /** The states that can't be expanded yet, grouped by the uncomputed step or other table entry that they need. */
   readonly #waiting = new Map<string, Waiting>();
-  /** For each missing table entry that hasn't been requested yet, one state that needs it. */
+  /**
+   * For each uncomputed step or other table entry that the other processes haven't been asked for yet, one state that
+   * needs it.
+   */
   #asks: number[] = [];
 
   constructor(system: TransitionSystem) {
@@ -52,28 +58,35 @@ export class SharedTables {
     return this.#waiting.size > 0;
   }
 
-  /** Whether a table entry that some state waits for has been computed. */
+  /**
+   * Whether a state that had to wait can be expanded again, because the step or other table entry that it lacked has
+   * been computed.
+   */
   get areReady(): boolean {
     return [...this.#waiting.values()].some(({ missing }) => this.#system.isComputed?.(missing));
   }
 
-  /** A hash of everything computed for the first `position` `ask` notes. Equal tables have equal hashes. */
+  /**
+   * A hash of the tables at the version `position`, which counts the calls of {@link compute}. Equal tables have equal
+   * hashes.
+   */
   digestAt(position: number): number {
     return this.#digests[position]!;
   }
 
-  /** How states are packed now. */
+  /** How states are currently packed into bits. */
   get layout(): StateLayout {
     return this.#layouts.at(-1)!.layout;
   }
 
-  /** How states were packed after the first `position` `ask` notes. */
+  /** How states were packed into bits when the tables had the version `position`. */
   layoutAt(position: number): StateLayout {
     return this.#layouts.findLast(({ from }) => from <= position)!.layout;
   }
 
   /**
-   * Computes what the expansions of these states need. The layout can change.
+   * Computes the local steps and other table entries that are needed to expand these states. That can change how states
+   * are packed.
    *
    * @param begin - Called before each state.
    */
@@ -126,7 +139,10 @@ export class SharedTables {
     } else known.states.push(state);
   }
 
-  /** Returns and clears the states whose missing table entries haven't been requested yet. */
+  /**
+   * Returns and forgets one state for each missing table entry, such as a local step, that the other processes haven't
+   * been asked to compute yet.
+   */
   takeAsks(): readonly number[] {
     const asks = this.#asks;
     this.#asks = [];
@@ -134,8 +150,8 @@ export class SharedTables {
   }
 
   /**
-   * Removes and returns the waiting states whose missing table entry has been computed. They may turn out to lack
-   * another one.
+   * Removes and returns the waiting states whose missing table entry, such as a local step, has been computed. They may
+   * turn out to lack another one.
    */
   takeReady(): readonly number[] {
     const ready: number[] = [];

@@ -32,10 +32,10 @@ export function whyNotCovering(model: Model, { ignored }: AsyncCheckOptions): st
   return ignored === 'error' ? 'ignored messages are errors' : whyMessagesHinder(model);
 }
 
-/** The work of one step, and of comparing two bags of messages. See `workOf` for the unit. */
+/** The work of one step, and of comparing the messages in flight of two states. See `workOf` for the unit. */
 const workPer = { step: 2, comparison: 0.01 };
 
-/** The work that a covering run has done, without its local steps. */
+/** The work that a covering search has done, apart from computing local steps. */
 export function workOfCovering({ effort, controls }: CoveringRun): number {
   return (
     effort.generated * workPer.step +
@@ -54,25 +54,25 @@ interface Findings {
 }
 
 /**
- * The exact covering search runs alone for at least this much work, before the one that keeps delivered messages may
- * start.
+ * Two covering searches take turns: an exact one, and one in which delivered messages stay in flight. The exact one
+ * first runs alone for at least this much work.
  */
 const headStartWork = 100_000;
 /**
- * The search that keeps delivered messages only starts once there are more stored bags of messages than this per
- * control state.
+ * The covering search in which delivered messages stay in flight only starts once the exact one stores more than this
+ * many combinations of in-flight messages per control state, on average.
  */
 const bagsPerControlMin = 1.2;
 /** The covering search in which delivered messages stay in flight gets this many times the work of the exact one. */
 const keepingShare = 5;
 /**
- * After a proof by the covering search that keeps delivered messages, the exact one gets this much work to confirm that
- * the real protocol exercises the same parts of the spec.
+ * After a proof by the covering search in which delivered messages stay in flight, the exact one gets this much work to
+ * confirm that the real protocol exercises the same parts of the spec.
  */
 const confirmationWork = 1_500_000;
 /**
- * The limit on the memory of both covering searches together. Their states are objects, and Node's heap is smaller than
- * the computer's memory.
+ * The limit on the memory of both covering searches together. Their states are JavaScript objects on Node's heap, which
+ * is smaller than the computer's memory.
  */
 const heapBytesMax = 2 ** 30;
 /**
@@ -82,9 +82,9 @@ const heapBytesMax = 2 ** 30;
 const shortenedStepsMax = 200;
 
 /**
- * Lets two covering runs take turns. The exact run follows the protocol. In the other run, a delivery keeps its message
- * in flight, so that old requests and their replies don't multiply the bags. That run has more behaviors than the
- * protocol, so its proofs count, but its counterexamples don't.
+ * Lets two covering searches take turns. The *exact* one follows the protocol. In the *keeping* one, a delivery leaves
+ * its message in flight, so that old requests and their replies don't multiply the combinations of messages. That
+ * search has more behaviors than the protocol, so its proofs count, but its counterexamples don't.
  */
 export class CoveringSearches implements SlicedSearch {
   work = 0;
@@ -95,8 +95,8 @@ export class CoveringSearches implements SlicedSearch {
   readonly #exact: CoveringRun;
   #keeping: CoveringRun | undefined;
   /**
-   * The work at which the exact search gives up confirming the coverage of a proof by the search that keeps delivered
-   * messages.
+   * Set once the search in which delivered messages stay in flight has a proof. The exact search then goes on until it
+   * has done this much work, to confirm that the real protocol exercises the same parts of the spec.
    */
   #confirmationEnd: number | undefined;
   /** The properties whose traces `newTraces` has already returned. */
@@ -162,8 +162,9 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   /**
-   * The covering search that keeps delivered messages, which is started here when it is due. Undefined before that, or
-   * if it can't prove everything that the exact search might, for example after a spurious counterexample.
+   * The covering search in which delivered messages stay in flight, which is started here when it is due. Undefined
+   * before that, or if it can't prove everything that the exact search might, for example after a spurious
+   * counterexample.
    */
   #usefulKeeping(): CoveringRun | undefined {
     const exact = this.#exact;
@@ -183,18 +184,22 @@ export class CoveringSearches implements SlicedSearch {
     return isUseful ? keeping : undefined;
   }
 
-  /** The properties that the exact run would still have to prove or find. */
+  /** The properties that the exact covering search still has to prove, or find a trace for. */
   get #undecided(): readonly string[] {
     const exact = this.#exact;
     return this.#open.filter((name) => exact.decides(name) && !exact.traces.has(name));
   }
 
-  /** The run that has covered all states and decided every property that covering can decide, if there is one yet. */
+  /**
+   * Whichever of the two covering searches has covered all states and decided every property that covering can decide.
+   * Undefined if neither has yet.
+   */
   get #proof(): CoveringRun | undefined {
     if (this.#exact.isComplete) return this.#exact;
     const keeping = this.#keeping;
     if (keeping?.isComplete !== true) return undefined;
-    // If only a duplicate leads beyond the constraint, "in bounds" would be too weak a verdict.
+    // Keeping delivered messages can lead beyond the constraint although the real protocol never gets there. Such a
+    // proof would only give `holds in bounds`, which is too weak, so it doesn't count.
     const hasRealBounds = keeping.search.constrained === 0 || this.#exact.search.constrained > 0;
     return hasRealBounds && this.#undecided.every((name) => keeping.decides(name))
       ? keeping
@@ -210,8 +215,8 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   /**
-   * The parts of the spec that only the search that keeps delivered messages has exercised. They may need a duplicated
-   * message.
+   * The parts of the spec that were only exercised by the search in which delivered messages stay in flight. The real
+   * protocol may never exercise them, because they may need a message to be delivered twice.
    */
   #unconfirmed(): SpecCoverage['items'] {
     const exercisedIn = (run: CoveringRun) =>
@@ -235,7 +240,10 @@ export class CoveringSearches implements SlicedSearch {
     return { ...(this.#proof?.progress() ?? exact), bytes: exact.bytes + (keeping?.bytes ?? 0) };
   }
 
-  /** The outcome for the decided properties that have no trace. Undefined if neither run has a proof. */
+  /**
+   * The outcome for the decided properties that have no trace. Undefined if neither of the two covering searches has a
+   * proof.
+   */
   outcome(): SearchOutcome | undefined {
     const proof = this.#proof;
     if (proof === undefined) return undefined;

@@ -3,7 +3,10 @@
  * number.
  */
 
-/** The messages in flight, as pairs of numbers: a message and its copies. The pairs are sorted by message. */
+/**
+ * The messages in flight, as a flat list: the id of a message, then its number of copies, and so on. It is sorted by
+ * id.
+ */
 export type Bag = readonly number[];
 
 /** The count that means "any number of copies of this message can be in flight". The literature writes ω. */
@@ -14,7 +17,7 @@ export const noMessage = -1;
 
 /** What a step does to the messages in flight. */
 export interface BagChange {
-  /** The message that the step takes out of the bag, or `noMessage`. */
+  /** The id of the in-flight message that the step consumes, or `noMessage`. */
   readonly taken: number;
   /**
    * The messages that the step sends, sorted, with one entry per copy. Includes the taken message if that stays in
@@ -24,7 +27,8 @@ export interface BagChange {
 }
 
 /**
- * The bag after a step. A delivery from `many` copies leaves `many`.
+ * The messages in flight after a step. If a message has `many` (any number of) copies, it still has `many` after a
+ * delivery.
  *
  * @param copiesMax - 1 if equal messages count as one, otherwise `many`.
  * @param stays - Whether a message is still in flight after the step.
@@ -49,7 +53,7 @@ export function bagAfter(
   return after;
 }
 
-/** Whether a bag has at least as many copies of each message as another. */
+/** Whether `large` has at least as many copies of each in-flight message as `small`. */
 export function covers(large: Bag, small: Bag): boolean {
   if (large.length < small.length) return false;
   for (let at = 0, own = 0; own < small.length; own += 2) {
@@ -60,12 +64,15 @@ export function covers(large: Bag, small: Bag): boolean {
   return true;
 }
 
-/** The width of the mask of `bitsOfBag`. With 30 bits, the mask stays a small integer for the JavaScript engine. */
+/**
+ * The number of bits in the result of `bitsOfBag`. With 30 bits, that result stays a small integer for the JavaScript
+ * engine.
+ */
 const maskBits = 30;
 
 /**
- * A bit mask of the messages in a bag, as a fast filter: a bag can only cover another if it has all the bits of that
- * other bag.
+ * A bit mask of which messages are in flight, as a fast filter for `covers`: a bag can only contain all messages of
+ * another bag if its mask has all the bits of the other mask.
  */
 export function bitsOfBag(bag: Bag): number {
   let bits = 0;
@@ -73,7 +80,7 @@ export function bitsOfBag(bag: Bag): number {
   return bits;
 }
 
-/** The copies of a message in a bag. */
+/** How many copies of a message are in flight. */
 export function copiesIn(bag: Bag, message: number): number {
   let low = 0;
   let high = bag.length >> 1;
@@ -87,8 +94,9 @@ export function copiesIn(bag: Bag, message: number): number {
 }
 
 /**
- * Karp-Miller acceleration: sets the count to `many` for each message of which `bag` has more copies than an earlier
- * bag on the same path. Returns the same array if nothing changes.
+ * Karp-Miller acceleration: sets the count to `many` (any number) for each message of which `bag` has more copies than
+ * an earlier bag on the same path, because the steps in between can be repeated. Returns the same array if nothing
+ * changes.
  */
 export function accelerated(bag: Bag, earlier: Bag): Bag {
   const after = bag.map((number, at) =>

@@ -41,11 +41,14 @@ import { withoutBudgets } from '../../protocol/budgets.ts';
 /** The bounds on the copies of a message, in the order in which they are tried. */
 const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
 /**
- * The work for all higher bounds: about 3 seconds. It is 30 seconds while a property is unknown, or while the bound is
- * too low for some local states.
+ * The work for all bounds on copies after the first one, together: usually about 3 seconds. It is 30 seconds while a
+ * property is `unknown`, or while some local states that the covering search has found need more copies.
  */
 const higherBoundsWork = { usual: 3_000_000, inDoubt: 30_000_000 };
-/** The limits of the bounded search if messages contain times that age. It can then only look for violations. */
+/**
+ * The limits of the bounded search if messages contain timestamps that age. The search can then only look for
+ * violations.
+ */
 const stamped = { copiesMax: 2, work: 3_000_000 };
 /**
  * The most work that a covering search may spend to confirm that a trap is real with any number of copies of messages.
@@ -78,18 +81,21 @@ export class BoundedSearch implements SlicedSearch {
   /** The best result so far for each property. */
   readonly #results = new Map<string, PropertyResult>();
   #search: ExplicitSearch | undefined;
-  /** The total work at which the current search is given up. The lowest bound has no such limit. */
+  /**
+   * The total work at which the current search is given up. The search with the lowest bound on copies has no such
+   * limit.
+   */
   #workEnd = Infinity;
   /**
-   * Whether all the bounds that the budget of work allows have been tried. Until then, a higher bound may find a
-   * violation.
+   * Whether all the bounds on copies that the limit on work allows have been tried. Until then, a higher bound may find
+   * a violation.
    */
   #isDone = false;
   /** The caller's limit, such as `statesMax`, that has ended one of the searches, if any. */
   #limit: EarlyEnding | undefined;
   /**
-   * The outcome whose counts are reported: that of the last complete search that cuts off states, or else of the first
-   * complete search.
+   * The outcome whose counts of states are reported: that of the last complete search that cuts off states with too
+   * many copies, or else that of the first complete search.
    */
   #outcome: SearchOutcome | undefined;
 
@@ -109,7 +115,8 @@ export class BoundedSearch implements SlicedSearch {
   }
 
   /**
-   * Whether times age in messages. No search can then lose surplus copies, so this search only looks for violations.
+   * Whether messages contain timestamps that age. Surplus copies of a message then can't be dropped, so this search
+   * only looks for violations.
    */
   get #hasStamps(): boolean {
     return this.tables?.aging?.hasStampedMessages === true;
@@ -170,13 +177,13 @@ export class BoundedSearch implements SlicedSearch {
     names: readonly string[],
   ): Pausable<readonly PropertyResult[] | undefined> {
     const { properties } = this.#model;
-    // A path to a goal stays valid if surplus copies are lost, so properties about reachable goals only need the second
-    // search.
+    // A path to a goal stays valid if surplus copies of messages are lost. So `alwaysReachable` properties only need
+    // the search that loses them, and not the one that cuts off states.
     const goals = names.filter((name) => hasTrait(properties[name], 'needsGoalSearch'));
     const others = names.filter((name) => !goals.includes(name));
     const cut = yield* this.#searched({ max, beyond: 'cut off' }, others);
     if (cut === undefined) return undefined;
-    // These violations count even if there is no time for the second search.
+    // These violations count even if there is no time for the search that loses surplus copies.
     for (const result of cut)
       if (result.verdict === 'violated') this.#results.set(result.name, result);
     if (this.#hasStamps) return [];
@@ -192,8 +199,8 @@ export class BoundedSearch implements SlicedSearch {
     if (lossy === undefined) return undefined;
     const results = cut.map((result) => {
       const other = lossy.find(({ name }) => name === result.name);
-      // The second search knows the behaviors that the first has cut off, but not whether a fair behavior stays within
-      // the bound.
+      // The search that loses surplus copies sees the behaviors that the other search has cut off. But it can't tell
+      // whether a fair behavior stays within the bound, so use its result only if it is a violation or agrees.
       const isBetter = other?.verdict === 'violated' || other?.verdict === result.verdict;
       return isBetter ? other : result;
     });
@@ -207,7 +214,8 @@ export class BoundedSearch implements SlicedSearch {
     names: readonly string[],
   ): Pausable<readonly PropertyResult[] | undefined> {
     if (names.length === 0) return [];
-    // The higher bounds end within seconds anyway. A limit on their states would only keep the check from passing.
+    // The searches with higher bounds on copies end within seconds anyway, by their limit on work. A limit on their
+    // states would only keep the check from passing.
     const statesMax = this.#workEnd === Infinity ? this.#options.statesMax : undefined;
     const options = { ...this.#options, statesMax, copies, keepGoing: true };
     const search = new ExplicitSearch(askingOnly(this.#model, names), options);
@@ -240,8 +248,8 @@ export class BoundedSearch implements SlicedSearch {
   }
 
   /**
-   * Confirms a trap that was found while copies were lost, since the goal may need these copies. A covering search from
-   * the trap decides whether any number of copies can reach the goal.
+   * Confirms a trap that was found while surplus copies of messages were lost, since the goal may need these copies. A
+   * covering search from the trap decides whether any number of copies can reach the goal.
    */
   *#confirmed(result: PropertyResult): Pausable<PropertyResult> {
     const { name, trace } = result;
@@ -283,7 +291,8 @@ export class BoundedSearch implements SlicedSearch {
   get #shortfall(): string | undefined {
     if (!this.#isDone) return 'the check ended before it had tried more';
     if (this.#limit !== undefined) return 'more copies need more memory';
-    // A proof that keeps messages has local states that the protocol may never reach.
+    // If the covering search left delivered messages in flight, it has local states that the protocol may never reach.
+    // Missing some of those doesn't show that the bound is too low.
     const isExact = this.#options.covered?.covering?.keepsMessages === false;
     return isExact && this.#lacksLocalStates ? 'some states of the charts need more' : undefined;
   }

@@ -24,20 +24,27 @@ export interface Control {
 }
 
 /**
- * A move of the system, split into its effect on the bag of messages in flight and its effect on the rest of the state.
+ * A *move* (a transition rule, such as "the server, while idle, receives this request"), split into its effect on the
+ * messages in flight and its effect on the rest of the state.
  */
 export interface ControlMove extends Move, BagChange {
-  /** The slot of the process, channel or environment that moves. `value` is the value of that slot before the move. */
+  /**
+   * The index in the state array of the process, channel or environment that acts. `value` is the entry at that index
+   * before the step.
+   */
   readonly slot: number;
   readonly value: number;
-  /** Whether the move only drops a message from the bag. */
+  /** Whether the step only loses a message in flight. */
   readonly isLoss: boolean;
-  /** Whether the covering search has found this move enabled in some state. Coverage counts only such moves. */
+  /**
+   * Whether the covering search has found this step enabled in some state. Only then does it count as exercised in the
+   * coverage report.
+   */
   isEnabled: boolean;
 }
 
 /**
- * A move taken from a specific control state: its action, its effect on the bag of messages, and the control state it
+ * A step from a specific control state: its action, its effect on the messages in flight, and the control state that it
  * leads to.
  */
 export interface ControlStep extends BagChange {
@@ -46,7 +53,8 @@ export interface ControlStep extends BagChange {
 }
 
 /**
- * A slot's value split in two: the `value` without the messages that belong in the bag, and those messages in `sent`.
+ * One entry of the state array, such as a process with its inbox, split in two: the `value` that remains in the control
+ * state, and the ids of the unordered messages in `sent`.
  */
 interface Split {
   readonly value: number;
@@ -56,17 +64,17 @@ interface Split {
 const ascending = (left: number, right: number) => left - right;
 
 /**
- * Stores the control states of a covering search, and finds their moves. It has no semantics of its own: all moves come
- * from the system.
+ * Stores the control states of a covering search, and finds their moves (transition rules). It has no semantics of its
+ * own: all moves come from the system.
  */
 export class Controls {
   readonly all: Control[] = [];
-  /** All moves that were computed. */
+  /** All moves (transition rules) that were computed so far. */
   readonly moves: ControlMove[] = [];
   readonly system: System;
   /**
-   * Whether a message in a bag contains a time that ages. Such a message changes with each tick, so the split into
-   * control state and bag is then invalid.
+   * Whether an unordered message in flight contains a timestamp that ages. Such a message changes with each tick, so it
+   * can't be kept apart from the control state, and the covering search is invalid.
    */
   hasStampedBag = false;
   readonly #readTypes: ReadonlySet<string>;
@@ -75,16 +83,17 @@ export class Controls {
   readonly #inbox: InboxMoves;
   readonly #channel: ChannelMoves;
   /**
-   * Caches by slot and value: `#own` has the moves that need no message from the bag, `#received` the moves for each
-   * message, and `#splits` the value split into control state and bag.
+   * Caches, by index in the state array and then by the entry there. `#own` has the moves (transition rules) that need
+   * no unordered message, `#received` those for each message, and `#splits` the entry split into control state and
+   * unordered messages.
    */
   readonly #own: (readonly ControlMove[])[][] = [];
   readonly #received: Map<number, readonly ControlMove[]>[][];
   readonly #splits: Split[][];
 
   /**
-   * @param readTypes - The types of messages that properties read. These messages stay in the control state instead of
-   * the bag.
+   * @param readTypes - The types of messages that properties read. These messages stay in the control state, so that
+   *   their exact numbers are known.
    */
   constructor(system: System, readTypes: ReadonlySet<string>) {
     const { steps } = system.moves;
@@ -98,8 +107,8 @@ export class Controls {
   }
 
   /**
-   * Splits a whole state into a control state and a bag. The result is a step without an action that sends all messages
-   * of the bag.
+   * Splits a whole state into a control state and the unordered messages in flight. The result has the form of a step
+   * without an action, which leads to that control state and sends all these messages.
    */
   arrivalAt(state: Int32Array): ControlStep {
     const splits = [...state].map((value, slot) => this.#split(slot, value));
@@ -109,7 +118,10 @@ export class Controls {
     return { action: -1, taken: noMessage, sent, to: this.#controlWith(slots, hash) };
   }
 
-  /** The moves of a control that need no message of the bag. */
+  /**
+   * The moves (transition rules) of a control state that need no unordered message, such as timeouts, stimuli and
+   * deliveries from fifo channels.
+   */
   movesOf({ slots }: Control): readonly ControlMove[] {
     const moves: ControlMove[] = [];
     for (let slot = 0; slot < slots.length; slot += 1) {
@@ -133,7 +145,9 @@ export class Controls {
     return moves;
   }
 
-  /** The moves of a control that deliver, lose or duplicate a message of the bag. */
+  /**
+   * The moves (transition rules) of a control state that deliver, lose or duplicate one unordered message in flight.
+   */
   movesOn({ slots }: Control, message: number): readonly ControlMove[] {
     const { stateSlots } = this.system;
     const { to } = stateSlots.messageTable.message(message);
@@ -150,8 +164,8 @@ export class Controls {
   }
 
   /**
-   * Takes a move from a control state. Undefined if the move is disabled there, for example because its fault budget is
-   * used up.
+   * Applies a move (a transition rule) to a control state. Undefined if the move is disabled there, for example because
+   * its fault budget is used up.
    */
   take(from: Control, move: ControlMove): ControlStep | undefined {
     const { tables, aging } = this.system.stateSlots;
@@ -159,7 +173,7 @@ export class Controls {
     let { sent } = move;
     if (own === value && effects.length === 0) return { action, taken, sent, to: from };
     const slots = from.slots.slice();
-    // A channel that is used for the first time was empty.
+    // The control state may be older than some fifo channels. Add them as empty.
     while (slots.length < tables.slotCount) slots.push(0);
     slots[owner] = own;
     let hash = from.hash ^ tables.hashChange(owner, value, own);
@@ -211,7 +225,8 @@ export class Controls {
     const sent = [...own.sent];
     const effects: Effect[] = [];
     for (const effect of move.effects) {
-      // Most effects add a message, whatever the state of its receiver is.
+      // Most effects only add a message to an inbox, whatever the receiver's state. Applying such an effect to the
+      // empty inbox reveals that message.
       const inbox = effect.parts?.kind === 'messages' ? effect.parts.apply(0) : 0;
       const [message] = this.system.stateSlots.inboxes.items(inbox);
       if (message !== undefined && this.#isInBag(message)) sent.push(message);

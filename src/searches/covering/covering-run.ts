@@ -47,19 +47,22 @@ export interface CoveringOptions {
 }
 
 /**
- * A search that has wrongly dropped a message as obsolete goes on until it has this many times the states of the
- * previous attempt. So it finds more such mistakes before it starts again.
+ * A search that has wrongly dropped a message as obsolete goes on until it has this many times the states of its
+ * previous attempt. That way, it finds more such mistakes before it starts again.
  */
 const roundGrowth = 4;
 /**
  * The covering search pauses after this many states, or sooner after `localStepsPerSlice` local steps or
- * `comparisonsPerSlice` comparisons.
+ * `comparisonsPerSlice` comparisons of the messages in flight.
  */
 const statesPerSlice = 200;
 const localStepsPerSlice = 300;
-/** The states that count as the size of the previous attempt when there was none. See `roundGrowth`. */
+/**
+ * A search that has wrongly dropped a message as obsolete goes on until it has `roundGrowth` times the states of its
+ * previous attempt. For the first attempt, this number stands in for those states.
+ */
 const firstRoundStates = 500;
-/** The estimated memory of one move of a control state. */
+/** The estimated bytes of one cached `ControlMove`. */
 const bytesPerMove = 250;
 
 /**
@@ -81,18 +84,19 @@ interface Tables {
  * properties that pass `isCoverable`.
  *
  * It assumes that no property reads messages or counts faults, that a message without an effect is obsolete, and that
- * equal data can be merged. It verifies each assumption, and starts again with what it has learned if one is wrong.
+ * local states with equal data can be merged. It verifies each assumption, and starts again with what it has learned if
+ * one is wrong.
  */
 export class CoveringRun {
   /** The counterexamples and witnesses by property name, each replayed through the reference semantics. */
   readonly traces = new Map<string, Trace>();
-  /** The properties for which the run has found a violation or a witness, with or without a trace. */
+  /** The properties for which this search has found a violation or a witness, with or without a trace. */
   readonly found = new Set<string>();
   /** For each property that the covering search can't prove, the reason as a clause for the report. */
   readonly unsuited = new Map<string, string>();
   /** Why the covering search has given up on all properties, as a clause for the report. */
   refusal: string | undefined;
-  /** Whether the run has covered all states, and verified its assumptions. */
+  /** Whether this search has covered all states, and verified its assumptions. */
   isComplete = false;
   /**
    * Whether the search has found a loop that adds messages which aren't obsolete, so that their number is unbounded.
@@ -137,14 +141,14 @@ export class CoveringRun {
   }
 
   /**
-   * Whether the run has taken every transition that the protocol can. A message that was dropped as obsolete may take
-   * another one.
+   * Whether this search has taken every transition of the charts that the protocol can take. It may have missed one if
+   * it dropped a message as obsolete on which a chart takes a transition.
    */
   get hasAllTransitions(): boolean {
     return this.isComplete && this.#search.constrained === 0 && this.#obsolete?.isAnyTaken !== true;
   }
 
-  /** The effort of the run so far, including the searches that it has abandoned. */
+  /** The counts of this search's operations so far, including the attempts that it has abandoned. */
   get effort(): CoveringEffort {
     const { system, controls } = this.#tables;
     const earlier = this.#earlier;
@@ -183,7 +187,8 @@ export class CoveringRun {
     const open = safetyOf(model).filter(([name]) => !this.unsuited.has(name));
     const constraint = constraintOf(model);
     const checker = new Checker(open.map((entry) => checkOf(system, entry, judges)));
-    // While times age, a step invariant has to see each step in real time, but the controls only have normalized times.
+    // While times age, a step invariant has to see each step in real time, but control states only have times that were
+    // shifted into the past.
     for (const { index } of system.stateSlots.aging === undefined ? [] : [...checker.open.step]) {
       this.unsuited.set(open[index]![0], 'is about steps, between which times age');
       checker.close(index);
@@ -219,8 +224,8 @@ export class CoveringRun {
     Object.assign(this.#earlier, ofSearch, tables === 'new tables' && { moves, localSteps });
     if (tables === 'new tables') {
       this.#tables = this.#newTables();
-      // The constraint can now see the messages that have moved into the control states, and may end the loop that adds
-      // them.
+      // The messages that the constraint reads are now part of the control states. The constraint may therefore cut off
+      // the loop that seemed to add messages without end.
       this.hasRepeats = false;
     }
     this.#newSearch();
@@ -277,8 +282,8 @@ export class CoveringRun {
   }
 
   /**
-   * Marks a step property as undecidable if it rejects a stuttering step, because the search skips the steps that only
-   * change the messages in flight.
+   * Marks a step invariant or refinement as undecidable by this search if it rejects a stuttering step, because the
+   * search skips the steps that only change the messages in flight.
    */
   #requireStuttering(words: Int32Array): void {
     const { checker, names } = this.#tables;
@@ -378,7 +383,7 @@ export class CoveringRun {
 
   /**
    * Throws an error of the spec with the trace that leads to it. If the real protocol may never reach the error, the
-   * run starts again or gives up instead.
+   * search starts again or gives up instead.
    */
   #fail(error: FaultlineError): void {
     if (this.#tables.forms.isMistaken()) {
@@ -401,7 +406,7 @@ export class CoveringRun {
     return { distinct, generated, frontier, depth, bytes: bytes + ofTables, liveness: undefined };
   }
 
-  /** The result of a complete run, with the properties that it has decided. */
+  /** The result of a complete covering search, with the properties that it has decided. */
   result(): SearchResult {
     const { system, forms } = this.#tables;
     const { constrained, controlCount } = this.#search;
@@ -425,14 +430,14 @@ export class CoveringRun {
     };
   }
 
-  /** Whether the run has a trace about a property, or may yet prove that there is none. */
+  /** Whether this search has a trace about a property, or may yet prove that there is none. */
   decides(name: string): boolean {
     return this.traces.has(name) || !(this.found.has(name) || this.unsuited.has(name));
   }
 
   /**
-   * Whether a predicate is true in some control found so far. Undefined if it reads messages or faults that the
-   * controls lack.
+   * Whether a predicate is true in some control state found so far. Undefined if the predicate reads messages or counts
+   * of faults that control states lack.
    */
   isEver(name: string, holds: Parameters<typeof compileStatePredicate>[2]): boolean | undefined {
     const { system } = this.#tables;
@@ -446,7 +451,8 @@ export class CoveringRun {
       const isTrue = this.#search.controls.some(({ slots }) => test(packedState(system, slots), 0));
       return isBlind() ? undefined : isTrue;
     } catch (error) {
-      // The predicate may rely on a message that is in the bag, or the real protocol may never reach this control.
+      // The error may be spurious: the predicate may rely on a message that control states lack, or the real protocol
+      // may never reach this control state.
       if (isBlind() || this.#options.keepsMessages === true) return undefined;
       throw error;
     }

@@ -1,6 +1,6 @@
 /**
- * Karp and Miller's algorithm, which is the core of the covering search. It splits a state into a bag, the unordered
- * messages in flight, and a control, which is everything else.
+ * Karp and Miller's algorithm, which is the core of the covering search. It splits a state into a *bag*, the unordered
+ * messages in flight, and a *control state*, which is everything else.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { ObsoleteMessages } from '../../engine/system/obsolete-messages.ts';
@@ -17,18 +17,21 @@ import {
 import type { Control, ControlMove, Controls, ControlStep } from './controls.ts';
 
 /**
- * A state of the covering search: a control state with a bag of messages. It stands for all states with this control
- * state and at most these messages in flight.
+ * A state of the covering search: a control state with a multiset (bag) of messages in flight. It stands for all states
+ * with this control state and at most these messages in flight.
  */
 export interface CoveringState {
-  /** The step that leads to this state. Its `to` is the control state. */
+  /** The step that leads to this state. `step.to` is this state's control state. */
   readonly step: ControlStep;
   readonly bag: Bag;
   readonly bits: number;
   readonly parent: CoveringState | undefined;
-  /** The number of states on the path, including this one. */
+  /** The number of states on the path from an initial state, including this one. */
   readonly depth: number;
-  /** The loops that end in this state and have raised some messages to `many` copies. */
+  /**
+   * The repeatable loops that end in this state and add messages. Because of them, these messages count as having any
+   * number of copies (`many`).
+   */
   readonly loops: readonly CoveringLoop[];
   /**
    * Whether a later state has the same control state and at least these messages, so that this one needn't be expanded.
@@ -42,7 +45,7 @@ export interface CoveringState {
  */
 export interface CoveringLoop {
   readonly start: CoveringState;
-  /** The bag of messages after the loop has been taken once. */
+  /** The messages in flight after the loop has been taken once. */
   readonly bag: Bag;
 }
 
@@ -52,13 +55,14 @@ export interface CoveringTask {
   /** Whether a delivery leaves its message in flight. The search then finds states that the protocol may not have. */
   readonly keepsMessages: boolean;
   /**
-   * Drops obsolete messages from bags. If it is set, the search also skips the steps that lose a message. Both
-   * shortcuts only change the count of faults, so it is undefined if a property reads that count.
+   * Decides which messages in flight are obsolete, so that the search can drop them. If it is set, the search also
+   * skips the steps that lose a message. Both shortcuts only change the count of faults, so this field is undefined if
+   * a property reads that count.
    */
   readonly obsolete: ObsoleteMessages | undefined;
   /**
-   * Called for the first state with each control state, to check its properties. Returns whether it satisfies the
-   * constraint.
+   * Called when a control state is first reached, to check the properties in it. Returns whether that state satisfies
+   * the constraint.
    */
   readonly onControl: (state: CoveringState) => boolean;
   /** Called for each step that changes the control state, to check the step properties. */
@@ -66,51 +70,62 @@ export interface CoveringTask {
 }
 
 /**
- * Bags up to this length count as one comparison each. Longer bags add to `comparisons` in proportion to their length.
+ * Work is counted in comparisons of the messages in flight of two states. A list of messages (a `Bag`) up to this
+ * length counts as one comparison. A longer one adds to `comparisons` in proportion to its length.
  */
 const usualBagLength = 64;
 
 /**
- * The comparisons counted for building each entry of a bag beyond `usualBagLength`, and for each rival of a stored
- * state.
+ * Work is counted in comparisons of the messages in flight. Building a list of messages costs `extraEntry` for each
+ * entry beyond `usualBagLength`. Storing a state costs `rival` for each stored state with the same control state.
  */
 const comparisonsPer = { extraEntry: 4, rival: 3 };
-/** Estimates of memory: for a control state and each of its slots, and for a state and each entry of its bag. */
+/**
+ * Estimates of memory: for a control state and each entry of its array, and for a stored state and each entry of its
+ * list of messages.
+ */
 const bytesPer = { control: 300, slot: 8, state: 300, bagEntry: 10 };
 
 /**
- * After this many comparisons, an expansion pauses. A saturation, which takes all steps that only add messages, can't
- * pause, so it ends.
+ * The expansion of a state pauses after this many comparisons of the messages in flight. `#saturated`, which takes all
+ * steps that only add messages, can't pause, so it stops at this limit.
  */
 export const comparisonsPerSlice = 5_000_000;
 /** Toward `comparisonsPerSlice`, computing a local step counts as this many comparisons. */
 const comparisonsPerLocalStep = 2000;
 /**
- * `#saturated` repeats the steps that only add messages at most this many times. That ends it sooner if each round adds
- * only a few.
+ * `#saturated` makes at most this many passes over the steps that only add messages. This limit stops it sooner than
+ * `comparisonsPerSlice` if each pass adds only a few new messages.
  */
 const saturationRoundsMax = 100;
 
 const noLoops: readonly CoveringLoop[] = [];
 
 /**
- * Finds every reachable control, and every step between two controls, however many messages are in flight.
+ * Finds every reachable control state, and every step between two control states, however many messages are in flight.
  *
- * A state can do everything that the same control can do with fewer messages: it covers that state. So the search
- * stores only the bags that no other covers. If a path returns to a control with more messages, it can be repeated, and
- * there can be `many` of them. The search ends if there are finitely many controls and different messages.
+ * A state can do everything that the same control state can do with fewer messages: it *covers* that state. So the
+ * search stores only the states that no other covers. If a path returns to a control state with more messages, that
+ * path can be repeated, so there can be any number (`many`) of these messages. The search ends if there are finitely
+ * many control states and different messages.
  *
- * Cost: for each successor, one comparison with each stored bag of its control.
+ * Cost: for each successor, one comparison with each stored state that has the same control state.
  * Source: Karp & Miller, "Parallel program schemata", Journal of Computer and System Sciences 3(2), 1969, §4.
  */
 export class CoveringSearch {
-  /** The number of stored states that no other state covers. `controlCount` is the number of their control states. */
+  /**
+   * The number of stored states, without those for which another state has the same control state and more messages.
+   * `controlCount` is the number of different control states among them.
+   */
   distinct = 0;
   controlCount = 0;
   generated = 0;
   constrained = 0;
   depth = 0;
-  /** The number of comparisons between bags so far, weighted by their cost. It measures the work of the search. */
+  /**
+   * How often the messages in flight of two states were compared so far, weighted by the cost. It measures the work of
+   * the search.
+   */
   comparisons = 0;
   /** An estimate of the memory for the states. */
   bytes = 0;
@@ -119,7 +134,10 @@ export class CoveringSearch {
    * states.
    */
   hasRepeats = false;
-  /** The state that is being expanded or checked, and the message that is being delivered. An error is about these. */
+  /**
+   * The state that is being expanded or checked, and the message that is being delivered. If the spec throws an error,
+   * they tell where it happened.
+   */
   current: CoveringState | undefined;
   currentMessage = noMessage;
 
@@ -127,14 +145,14 @@ export class CoveringSearch {
   readonly #copiesMax: number;
   readonly #losesAcrossPartitions: boolean;
   /**
-   * For the index of each control state, its stored states that no other covers. Null if the control state is outside
-   * the constraint.
+   * For the index of each control state, the stored states with that control state, without those whose messages are
+   * all in another of them. Null if the control state is outside the constraint.
    */
   readonly #stored: (CoveringState[] | null | undefined)[] = [];
   readonly #unsaturated = new WeakSet<CoveringState>();
   #level: CoveringState[] = [];
   #nextLevel: CoveringState[] = [];
-  /** The receiver of each message that has been in a bag. */
+  /** For the id of each message that has been in flight, the index of its receiver. */
   readonly #receivers: number[] = [];
   /** The messages that the present expansion has found obsolete. */
   readonly #dropped: { readonly control: Control; readonly message: number }[] = [];
@@ -151,12 +169,15 @@ export class CoveringSearch {
     return this.#level.length + this.#nextLevel.length;
   }
 
-  /** The control states (states without their bag of messages) found so far that satisfy the constraint. */
+  /** The control states (states without their unordered messages) found so far that satisfy the constraint. */
   get controls(): readonly Control[] {
     return this.#task.controls.all.filter(({ index }) => this.#stored[index]);
   }
 
-  /** The cost of the search so far, in comparisons of bags, with local steps converted to that unit. */
+  /**
+   * The cost of the search so far, counted in comparisons of the messages in flight, with local steps converted to that
+   * unit.
+   */
   get #cost(): number {
     return this.comparisons + comparisonsPerLocalStep * this.#task.controls.system.localSteps;
   }
@@ -167,10 +188,14 @@ export class CoveringSearch {
     this.#noteDropped();
   }
 
-  /** Expands the next state, in breadth-first order. It pauses only if the bags are long. */
+  /**
+   * Expands the next state, in breadth-first order. It pauses only if that takes long, as with many different messages
+   * in flight.
+   */
   *expandNext(): Pausable<void> {
     if (this.#level.length === 0) {
-      // The successors of large bags often cover those of small ones.
+      // Expand the states with the most messages first: their successors often make those of the other states
+      // redundant.
       this.#level = this.#nextLevel
         .reverse()
         .sort((one, other) => one.bag.length - other.bag.length);
@@ -184,7 +209,8 @@ export class CoveringSearch {
       const step = this.#take(state.step.to, move);
       if (step === undefined) continue;
       const isStill = step.to === state.step.to;
-      // If the state is saturated, only a step that trades one message for another can lead to a new bag.
+      // Skip steps that keep the control state and give no new messages. If `#saturated` has already taken all steps
+      // that only add messages, only a step that trades one message for another can give something new.
       if (isStill && (step.sent.length === 0 || (isSaturated && !this.#usesUp(state.bag, step))))
         continue;
       const next = this.#stateAfter(state, step);
@@ -194,7 +220,8 @@ export class CoveringSearch {
       }
       this.#add(next);
       this.current = state;
-      // A successor now covers this state. That successor is in the queue, and has all the remaining moves.
+      // A successor has the same control state and at least these messages. It is in the queue and can take all the
+      // remaining steps, so stop here.
       if (!isSaturated && state.isCovered) break;
       if (this.#cost < pauseAt) continue;
       yield;
@@ -223,7 +250,8 @@ export class CoveringSearch {
   }
 
   /**
-   * Takes a move from a control state. Undefined if the move is disabled, or only loses a message and may be skipped.
+   * Applies a move (a transition rule) to a control state. Undefined if the move is disabled, or only loses a message
+   * and may be skipped.
    */
   #take(from: Control, move: ControlMove): ControlStep | undefined {
     const { controls, obsolete } = this.#task;
@@ -250,7 +278,7 @@ export class CoveringSearch {
     const before = parent?.step.to.slots;
     const after = step.to.slots;
     const receivers = this.#receivers;
-    // A message that was in flight before stays there unless its receiver has changed.
+    // A message that was already in flight can only become obsolete or be dropped if its receiver's state has changed.
     const stays = (message: number, isNew: boolean) =>
       (!isNew && before![receivers[message]!] === after[receivers[message]!]) ||
       this.#stays(step.to, message);
@@ -279,7 +307,8 @@ export class CoveringSearch {
   }
 
   /**
-   * Marks the moves that messages dropped as obsolete would have enabled, because those moves count for coverage too.
+   * Marks the steps that messages dropped as obsolete would have enabled, because those steps count as exercised in the
+   * coverage report too.
    */
   #noteDropped(): void {
     const { controls } = this.#task;
@@ -291,7 +320,10 @@ export class CoveringSearch {
     }
   }
 
-  /** Stores a state, with all the messages that its loops can add, unless a stored state already covers it. */
+  /**
+   * Stores a state, with all the messages that its loops can add, unless a stored state has the same control state and
+   * at least these messages.
+   */
   #add(found: CoveringState): void {
     const control = found.step.to;
     if (this.#stored[control.index] === undefined) {
@@ -322,7 +354,7 @@ export class CoveringSearch {
   }
 
   #isCoveredBy(rivals: readonly CoveringState[], { bag, bits }: CoveringState): boolean {
-    // The states that were stored last have the largest bags, so they are tried first.
+    // The states that were stored last have the most messages, so they are tried first.
     for (let at = rivals.length - 1; at >= 0; at -= 1) {
       const rival = rivals[at]!;
       this.comparisons += 1;
@@ -334,8 +366,9 @@ export class CoveringSearch {
   }
 
   /**
-   * Takes the steps that only add messages, until none adds any more. Each result covers the state before it. If every
-   * message leads to a new one, this never ends, so after a limit the rest is left to the normal expansion.
+   * Takes the steps that only add messages, until none adds any more. Each resulting state has all messages of the one
+   * before, and so replaces it. If every message leads to a new one, this never ends, so after a limit the rest is left
+   * to the normal expansion.
    */
   #saturated(found: CoveringState): CoveringState {
     const control = found.step.to;
@@ -361,8 +394,8 @@ export class CoveringSearch {
   }
 
   /**
-   * Whether a step would enlarge a bag: it sends a message that stays in flight and hasn't reached its maximum of
-   * copies.
+   * Whether a step would add to the messages in flight: it sends a message that stays in flight and hasn't reached its
+   * maximum of copies.
    */
   #adds(bag: Bag, { sent, to }: ControlStep): boolean {
     for (const message of sent) {
@@ -371,14 +404,17 @@ export class CoveringSearch {
     return false;
   }
 
-  /** Gives `many` copies to the messages that a loop of at most `stepsMax` steps has added on the way to a state. */
+  /**
+   * Looks for loops of at most `stepsMax` steps that end in a state and add messages. Such a loop can be repeated, so
+   * these messages get any number of copies (`many`).
+   */
   #accelerated(state: CoveringState, stepsMax: number): CoveringState {
     if (this.#copiesMax === 1) return state;
     const { system } = this.#task.controls;
     let { bag, loops } = state;
     for (let end = state; end.parent && state.depth - end.depth < stepsMax; end = end.parent) {
-      // A loop through a partition can't pile up messages, because each round drops those that the round before has
-      // added.
+      // A loop through a partition can't pile up messages, because each pass through the loop drops those that the pass
+      // before has added.
       if (this.#losesAcrossPartitions && system.action(end.step.action).kind === 'partition') break;
       const start = end.parent;
       this.comparisons += 1;

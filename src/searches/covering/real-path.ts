@@ -19,11 +19,11 @@ export interface RealPath {
 const stepsMax = 100_000;
 
 /**
- * Builds a path of the real protocol to the control state of a covering state. It goes backward and counts the copies
- * that the later steps need. So it repeats each loop just often enough, and leaves out the steps that only add unneeded
- * messages.
+ * Builds a path of the real protocol to the control state of `end`, a state of the covering search. It goes backward
+ * and counts the copies that the later steps need. So it repeats each loop just often enough, and leaves out the steps
+ * that only add unneeded messages.
  *
- * @param wanted - A message of the state's bag that must be in flight at the end.
+ * @param wanted - One of the messages of `end` that must be in flight at the end.
  * @returns Undefined if the path is too long, or if it needs a message that was wrongly dropped as obsolete.
  */
 export function realPathTo(end: CoveringState, wanted = noMessage): RealPath | undefined {

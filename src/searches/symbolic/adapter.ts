@@ -1,11 +1,12 @@
 /**
- * The symbolic search: stores sets of states as decision diagrams, and applies each move to a whole set at once. See
+ * The symbolic search: stores sets of states as decision diagrams, and applies each *move* to a whole set at once. A
+ * move is a transition rule, such as "participant 1, while waiting, receives `prepare` and sends its vote". See
  * `docs/how-it-works/6-symbolic.md`.
  *
  * Proves: the same as the plain search, for all properties, once it has found every reachable state within the
  * constraint and the horizon. It doesn't run while stored times age, and can't end if there are infinitely many states.
  * Rests on: the moves of the compiled system, which it shares with the plain search, and on a property's result
- * depending only on the answers that it gets from the view. Each counterexample is replayed without diagrams.
+ * depending only on the values that it reads from the view. Each counterexample is replayed without diagrams.
  */
 import { growthUntil } from '../growth.ts';
 import { symbolicCoverage } from './coverage.ts';
@@ -25,7 +26,10 @@ import { workOf } from '../work.ts';
 import type { AidedOptions, SearchAids } from '../options.ts';
 import { PlainRun } from '../plain/plain-run.ts';
 
-/** The work of one lookup in a decision diagram, and of learning one move. See `workOf` for the unit. */
+/**
+ * The work of one lookup in the cache of the decision diagrams, and of computing one move (a transition rule). See
+ * `workOf` for the unit.
+ */
 const workPer = { lookup: 0.2, move: 30 };
 
 /** The symbolic search, in slices. By default, it lets the plain search try the first states. */

@@ -3,10 +3,16 @@ import { Diagrams, none, unit, type DiagramLimits } from './diagrams.ts';
 import type { Encoding } from './encoding.ts';
 import { Relations } from './relation.ts';
 
-/** A new result of an operator counts as `lookups`, and one more for every `bytesPerLookup` bytes of new inboxes. */
+/**
+ * Work is counted in cache lookups. Computing the new value of a diagram variable, such as an inbox with one more
+ * message, counts as `lookups`, plus one for every `bytesPerLookup` bytes of new inboxes.
+ */
 const resultCost = { lookups: 2, bytesPerLookup: 10 };
 
-/** Owns the decision diagrams and their operations for one encoding. Sets from different managers can't be combined. */
+/**
+ * Holds the decision diagrams and their operations for one choice of variables. Sets from different managers can't be
+ * combined.
+ */
 export class DiagramManager {
   readonly encoding: Encoding;
   readonly diagrams: Diagrams;
@@ -20,7 +26,8 @@ export class DiagramManager {
     this.lookupsPerSlice = lookupsPerSlice;
     this.encoding = encoding;
     this.diagrams = new Diagrams(limits);
-    // A slice ends after a number of lookups, so computing the result of an operator has to count as lookups, too.
+    // The search pauses after a number of cache lookups, so computing the new value of a variable has to count as
+    // lookups, too.
     const { sizes } = encoding.slots.inboxes;
     let counted = sizes.bytes;
     encoding.costs.onResult = () => {

@@ -8,7 +8,7 @@ export const unit = 1;
 /** Thrown when the diagrams would need more memory than they may have. */
 export class DiagramsFull extends Error {}
 
-/** How much memory diagrams use. Only tests set more than `bytesMax`. */
+/** Limits on the memory that decision diagrams use. Only tests set other fields than `bytesMax`. */
 export interface DiagramLimits {
   readonly bytesMax: number;
   /** The maximum number of cached results, a power of 2. */
@@ -19,7 +19,9 @@ export interface DiagramLimits {
   readonly growth?: number | undefined;
 }
 
-/** The keys under which the operations of this file cache their results. `newKeys` gives out keys for all others. */
+/**
+ * The keys under which the operations of this file cache their results. Other operations get their keys from `newKeys`.
+ */
 const unionKey = 1;
 const minusKey = 2;
 const intersectionKey = 3;
@@ -29,38 +31,40 @@ const firstFreeKey = 5;
 /** A sentinel that is greater than the value of any edge. It stands in once a node's edges are used up. */
 const noValue = 0x3fff_ffff;
 
-/** Making a node counts as this many lookups for every 128 of its edges. */
+/** Work is counted in cache lookups. Making a node counts as this many lookups for every 128 of its edges. */
 const lookupsPerWideNode = 64;
 
 /** The array of edges grows by this factor when it is full. It is the largest array, so doubling would waste memory. */
 const edgesGrowth = 1.5;
 
-/** The bytes of a node without its edges: four integers and its size. */
+/** The bytes of a node without its edges: four integers, and the number of tuples in its set. */
 const nodeBytes = 24;
 
 /**
  * Sets of integer tuples as multi-valued decision diagrams.
  *
  * A set is a node. A node has an edge for each first value of its tuples, which leads to the set of their remaining
- * values. Equal sets are the same node, so sets share their common parts, and `===` compares them.
+ * values. Equal sets are the same node, so sets share their common parts, and `===` compares them. The nodes for one
+ * position of the tuples form a *level*. Level 0, for the first position, is at the top.
  *
  * Cost: an operation takes at most one step for each pair of nodes, however many tuples the sets have.
  * Source: Kam, Villa, Brayton & Sangiovanni-Vincentelli, "Multi-valued Decision Diagrams", 1998.
  */
 export class Diagrams {
   /**
-   * The edges of all nodes, each a value and a child, sorted by value. The array is replaced when it grows, but an
-   * earlier one stays valid for its nodes until garbage is collected.
+   * The edges of all nodes, each a value and a child, sorted by value. The array is replaced when it grows, but a
+   * reference to the old array stays valid for the nodes in it until garbage is collected.
    */
   edges = new Int32Array(1024);
   /** How often garbage has been collected. A change tells a caller that the nodes which it remembers may be invalid. */
   collections = 0;
-  /** The memory that the diagrams may use. It is less when other parts of the search need more. */
+  /** The bytes that the diagrams may use. The search lowers this limit when its other parts need more memory. */
   bytesMax: number;
   /** For each node, how many tuples its set has. Numbers beyond 2^53 are rounded. */
   #sizes = new Float64Array(256);
   /**
-   * Four integers for each node, in one cache line: the start and end of its edges, its hash, and 1 if it is saturated.
+   * Four integers for each node, in one cache line: the start and end of its edges, its hash, and 1 if
+   * {@link isSaturated} is true for it.
    */
   #nodes = new Int32Array(1024);
   #edgesEnd = 0;
@@ -108,7 +112,10 @@ export class Diagrams {
     return this.#nodes[4 * node + 1]!;
   }
 
-  /** Whether a node is known to be saturated: no move at its level or below leads out of its set. */
+  /**
+   * Whether a node is known to be saturated: its set is closed under all steps that involve only the node's variable
+   * and the variables below it in the diagram.
+   */
   isSaturated(node: number): boolean {
     return this.#nodes[4 * node + 3] === 1;
   }
@@ -133,7 +140,7 @@ export class Diagrams {
     return this.#top;
   }
 
-  /** Adds an edge to the node that was begun last, unless the child is empty. */
+  /** Adds an edge to the node that was begun last, unless `child` is the empty set. */
   push(value: number, child: number): void {
     if (child === none) return;
     if (this.#top === this.#stack.length) this.#stack = longer(this.#stack, 0);
@@ -230,7 +237,7 @@ export class Diagrams {
     return this.#nextKey - count;
   }
 
-  /** The cached result of an operation, or -1. */
+  /** The cached result of the operation `key` on two operands, or -1 if it isn't cached. */
   cached(key: number, one: number, other: number): number {
     this.lookups += 1;
     const cache = this.#cache;
@@ -266,7 +273,7 @@ export class Diagrams {
     }
   }
 
-  /** Whether the edges have grown enough since garbage was last collected. */
+  /** Whether the number of edges has grown enough since the last garbage collection to make another one worthwhile. */
   get hasGarbage(): boolean {
     return this.#edgesEnd > this.#growth * this.#collectAt;
   }
@@ -303,7 +310,10 @@ export class Diagrams {
     this.collections += 1;
   }
 
-  /** The union of two sets. It is saturated if both are. */
+  /**
+   * The union of two sets. If both are marked as saturated (closed under the steps on their variables), so is the
+   * result.
+   */
   union(one: number, other: number): number {
     if (one === none || one === other) return other;
     if (other === none) return one;
@@ -453,8 +463,8 @@ export class Diagrams {
 }
 
 /**
- * The hash of an entry in the cache. Nodes that were made together are often used together, so it puts their results
- * next to each other in memory.
+ * The hash of an entry in the cache. Nodes that were made together are often used together, so the hash puts their
+ * results next to each other in memory.
  */
 function placeOf(key: number, one: number, other: number): number {
   return mix(key, one >> 2, other) ^ ((one & 3) << 2);

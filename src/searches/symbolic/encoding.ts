@@ -14,11 +14,15 @@ import { VariableOperator, type OperatorCosts, type SymbolicMove } from './move.
 import { variablesOf, type Reorder, type Variable } from './variables.ts';
 
 /**
- * Thrown if the current variables can't express a move or a property's question, for example because a channel has
- * none. The search starts again with a new encoding, and keeps its local steps.
+ * Thrown if the current diagram variables can't express a step or something that a property reads, for example because
+ * a channel has no variable. The search starts again with new variables, and keeps the local steps that it has
+ * computed.
  */
 export class EncodingMismatch extends Error {
-  /** Whether the next encoding may still split inboxes by sender. True if this encoding only lacked a channel. */
+  /**
+   * Whether the next attempt may still give each inbox one variable per sender. True if the only problem was a channel
+   * without a variable.
+   */
   readonly maySplit: boolean;
 
   constructor(maySplit: boolean) {
@@ -30,30 +34,39 @@ export class EncodingMismatch extends Error {
 type Alternatives = readonly (readonly VariableOperator[])[];
 
 /**
- * Presents the slots and moves of a system as variables and moves on them. A state is a value for each level.
+ * Translates the states and steps of a compiled system for decision diagrams. The system stores a state as an array of
+ * *slots*, one for each process, monitor and channel. The diagrams store it as a tuple with one value per variable.
  *
- * A process slot contains the local state and the whole inbox. As one variable, a coordinator would have a value for
- * each combination of messages from all participants. So the inbox is split into a bag for each sender, if every effect
- * on the slot says how it splits: see `EffectParts`. The moves themselves are those of the plain search.
+ * A process's slot contains its local state and its whole inbox. As one variable, a coordinator would have a value for
+ * each combination of messages from all participants. So the inbox is split into one variable per sender, called a
+ * *bag*, if every effect on the slot says how it splits: see `EffectParts`. The steps themselves are those of the plain
+ * search.
  */
 export class Encoding {
   readonly costs: OperatorCosts = { bytes: 0 };
   readonly system: System;
   readonly slots: StateSlots;
   readonly variables: readonly Variable[];
-  /** Whether inboxes are split into one bag for each sender. The value of a process is then only its local state. */
+  /**
+   * Whether each inbox has one diagram variable per sender. The variable of a process then holds only its local state.
+   */
   readonly isSplit: boolean;
-  /** The first error that a chart has thrown. The search goes on without these steps: see {@link failingMoves}. */
+  /**
+   * The first error that a chart has thrown. The search goes on without the steps that throw: see {@link failingMoves}.
+   */
   error: FaultlineError | undefined;
   readonly #failing: SymbolicMove[] = [];
   /**
-   * For each operator that passes an event to a monitor, the states of the monitor in which that has thrown an error.
+   * For each function that passes an event to a monitor, the states of the monitor in which that event has thrown an
+   * error.
    */
   readonly #failingValues = new Map<VariableOperator, Set<number>>();
   readonly #bySlot: (Variable | undefined)[] = [];
-  /** For each process, the variables of the queues or bags that hold its incoming messages. */
+  /**
+   * For each process, the diagram variables that hold its incoming messages: fifo channels, or the parts of its inbox.
+   */
   readonly #channels: readonly (readonly Variable[])[];
-  /** For each process, the bags that make up its inbox. */
+  /** For each process, the diagram variables that make up its inbox: one for the messages from each sender. */
   readonly #bags: readonly (readonly Variable[])[];
   readonly #alternatives = new Map<Effect, Alternatives>();
   readonly #takers = new Map<string, VariableOperator>();
@@ -84,9 +97,9 @@ export class Encoding {
   }
 
   /**
-   * The variable that represents a slot of the system.
+   * The diagram variable for an index (slot) in the system's state array.
    *
-   * @throws EncodingMismatch if the slot is newer than this encoding.
+   * @throws EncodingMismatch if the slot was added after the variables were chosen, as for a newly used channel.
    */
   variableOf(slot: number): Variable {
     const variable = this.#bySlot[slot];
@@ -94,12 +107,12 @@ export class Encoding {
     return variable;
   }
 
-  /** The variables of the queues or bags that hold the messages to a process, from the top level down. */
+  /** The diagram variables that hold the messages in flight to a process, in their order in the diagram. */
   channelsTo(process: number): readonly Variable[] {
     return this.#channels[process]!;
   }
 
-  /** Converts the slots of a state into a tuple with one value for each level of the diagrams. */
+  /** Converts a state from the system's array form into a tuple with one value for each diagram variable. */
   stateOf(values: Int32Array): number[] {
     const { slots } = this;
     return this.variables.map((variable) => {
@@ -111,7 +124,7 @@ export class Encoding {
     });
   }
 
-  /** Converts a tuple of the diagrams back into the slots of a state. */
+  /** Converts a tuple with one value for each diagram variable back into a state in the system's array form. */
   slotsOf(state: readonly number[]): Int32Array {
     const { slots } = this;
     const values = new Int32Array(slots.tables.slotCount);
@@ -122,8 +135,9 @@ export class Encoding {
   }
 
   /**
-   * The value of the slot that contains `variable`, for a tuple of the diagrams. `value` overrides the variable's own
-   * value in that tuple.
+   * Computes the entry of the system's state array that contains `variable`, from a tuple of diagram variables. For a
+   * process, this joins its local state and the parts of its inbox. `value` overrides the variable's value in the
+   * tuple.
    */
   slotIn(state: readonly number[], variable: Variable, value = state[variable.level]!): number {
     if (!this.#isLocal(variable)) return value;
@@ -135,18 +149,26 @@ export class Encoding {
     return this.slots.pairValue(variable.slot, value, inbox);
   }
 
-  /** The number of the local state that a value of a process stands for. */
+  /**
+   * Extracts the id of a process's local state from the value of its diagram variable, which may also encode its inbox.
+   */
   localOf({ slot }: Variable, value: number): number {
     return this.isSplit ? value : this.slots.pair(slot, value).local;
   }
 
-  /** How many messages a queue or a bag holds if it has this value. 0 for any other variable. */
+  /**
+   * How many messages are in flight in the diagram variable of a channel or an inbox part, if it has this value. 0 for
+   * any other variable.
+   */
   messageCount({ kind, slot }: Variable, value: number): number {
     if (kind === 'bag') return this.slots.inboxes.items(value).length;
     return kind === 'queue' ? this.slots.itemsAt(slot, value).length : 0;
   }
 
-  /** The variables that decide the answer to a property's question, each with its part of the answer. */
+  /**
+   * Splits something that a property reads from a state, such as the messages to a process, by diagram variable. Each
+   * variable comes with a function from its value to its part of the result.
+   */
   partsOf(question: SlotQuestion): readonly (readonly [Variable, SlotQuestion['answerFor']])[] {
     const { slot, parts, answerFor } = question;
     const { slots } = this;
@@ -160,13 +182,19 @@ export class Encoding {
     return this.#bags[slot]!.map((bag) => [bag, answerForBag]);
   }
 
-  /** The messages that the receiver can take next from a queue or a bag with this value, as ascending item numbers. */
+  /**
+   * The ids of the in-flight messages that the receiver can take next, in ascending order, if the diagram variable of a
+   * channel or an inbox part has this value.
+   */
   offered({ kind, slot }: Variable, value: number): readonly number[] {
     const { slots } = this;
     return kind === 'queue' ? slots.itemsAt(slot, value).slice(0, 1) : slots.inboxes.offered(value);
   }
 
-  /** The moves that depend on the value of one variable alone. */
+  /**
+   * The moves (transition rules) that start from this value of one diagram variable, such as the timeouts of a process
+   * or the loss of a message. Deliveries depend on two variables: see {@link deliveries}.
+   */
   ownMoves(owner: Variable, value: number): readonly SymbolicMove[] {
     return this.#attempt({ owner, from: value, to: value, operators: [], action: -1 }, () =>
       this.#slotMoves(owner, value).flatMap((move) => this.#convert(owner, value, move, [])),
@@ -197,7 +225,10 @@ export class Encoding {
     return this.#inboxMoves.withoutReceiver(process, { local: 0, inbox }, item);
   }
 
-  /** The moves in which a process receives the in-flight message `item`, if its variable has this value. */
+  /**
+   * The moves (transition rules) in which a process receives the in-flight message `item`, if the process's diagram
+   * variable has this value.
+   */
   deliveries(process: Variable, value: number, item: number): readonly SymbolicMove[] {
     const { slots } = this;
     const message = slots.messageTable.messageOf(item);
@@ -224,8 +255,9 @@ export class Encoding {
   }
 
   /**
-   * The operator that takes a message from a channel. It is disabled unless the channel offers `item`, and it replaces
-   * that item by those of the inbox `left`.
+   * The update that removes the message `item` from the diagram variable of a channel. It disables the step unless
+   * `item` can be delivered next. The messages of the inbox with the id `left` are put back, such as a copy that stays
+   * in flight.
    */
   #taker(channel: Variable, item: number, left: number): VariableOperator {
     const { inboxes } = this.slots;
@@ -235,7 +267,8 @@ export class Encoding {
         channel,
         (value) => {
           if (!this.offered(channel, value).includes(item)) return -1;
-          // A queue stays unchanged here, because the move has a separate effect that removes its head.
+          // A fifo channel stays unchanged here, because the delivery has a separate effect that removes the first
+          // message.
           if (channel.kind === 'queue') return value;
           const rest = inboxes.remove(value, item);
           return inboxes.items(left).reduce((bag, one) => inboxes.add(bag, one), rest);
@@ -246,7 +279,8 @@ export class Encoding {
   }
 
   /**
-   * Returns the moves that `find` computes. If a chart throws an error instead, it records the error and returns none.
+   * Returns the moves (transition rules) that `find` computes. If a chart throws an error instead, this method records
+   * the error and returns no moves.
    *
    * @param guard - A move that is enabled in exactly the states in which that error occurs.
    */
@@ -265,7 +299,10 @@ export class Encoding {
     this.error ??= error;
   }
 
-  /** Moves that are enabled in exactly the states in which a chart throws an error, given all other moves. */
+  /**
+   * Moves (transition rules) that are enabled in exactly the states in which a chart throws an error. They serve to
+   * find these states. `moves` must be all ordinary moves found so far.
+   */
   failingMoves(moves: readonly SymbolicMove[]): readonly SymbolicMove[] {
     const ofMonitors = [...this.#failingValues].flatMap(([failing, values]) => {
       const guard = new VariableOperator(this.costs, failing.variable, (one) =>
@@ -284,9 +321,10 @@ export class Encoding {
   }
 
   /**
-   * Translates a move of the compiled system, which changes slots, into symbolic moves, which change variables.
+   * Translates a move (transition rule) of the compiled system, which changes entries of the state array, into moves
+   * that change diagram variables.
    *
-   * @param first - Operators to apply before the effects of the move.
+   * @param first - Updates to apply before the effects of the move, such as taking the message from its channel.
    */
   #convert(
     owner: Variable,
@@ -321,8 +359,8 @@ export class Encoding {
   }
 
   /**
-   * Translates an effect on a slot into alternative lists of operators on variables. In each state, at most one of the
-   * lists is enabled.
+   * Translates a step's effect on one entry of the state array, such as adding a message to an inbox, into alternative
+   * lists of updates to diagram variables. In each state, at most one of the lists is enabled.
    */
   #alternativesOf({ slot, operator, parts }: Effect): Alternatives {
     const variable = this.variableOf(slot);
@@ -354,7 +392,7 @@ export class Encoding {
 
   #onBag(bag: Variable | undefined, apply: Operator): Alternatives {
     if (bag !== undefined) return [[new VariableOperator(this.costs, bag, apply)]];
-    // A bag that stays empty needs no variable.
+    // This sender has no variable for its messages to this receiver. That is fine as long as the step adds no message.
     const result = apply(0);
     if (result > 0) throw new EncodingMismatch(true);
     return result === 0 ? [[]] : [];
@@ -402,14 +440,18 @@ export class Encoding {
   }
 
   /**
-   * The value of a slot that holds only this value of the variable. For a process with a split inbox, that is the local
-   * state with an empty inbox.
+   * Converts the value of a diagram variable into the corresponding entry of the system's state array. The two are
+   * equal, except for a process whose inbox has separate variables: its entry combines the local state with an empty
+   * inbox.
    */
   slotWith(variable: Variable, value: number): number {
     return this.#isLocal(variable) ? this.slots.pairValue(variable.slot, value, 0) : value;
   }
 
-  /** Extracts the value of a variable from the value of its slot. */
+  /**
+   * Extracts the value of a diagram variable from the corresponding entry of the system's state array, such as the
+   * local state from an entry that also encodes the inbox.
+   */
   #valueIn(variable: Variable, value: number): number {
     if (variable.kind === 'bag') return this.slots.pair(variable.slot, value).inbox;
     return this.#isLocal(variable) ? this.slots.pair(variable.slot, value).local : value;

@@ -15,36 +15,46 @@ import { SetProduct } from './set-product.ts';
 import type { StateSpace } from './state-space.ts';
 import { movesOnCycles } from './value-graph.ts';
 
-/** Which moves a cycle may use, and which classes of actions it must take besides those that fairness demands. */
+/**
+ * What a cycle must look like to count as a counterexample: which moves (transition rules) it may use, and which groups
+ * of actions it must take besides those that fairness demands.
+ */
 export interface CycleRule {
   readonly moves: MoveSet;
-  /** For each class of fair actions, the allowed moves that satisfy its fairness. */
+  /**
+   * For each group of actions that fairness treats as one, by id: the moves in `moves` whose steps satisfy its
+   * fairness.
+   */
   readonly serving: ReadonlyMap<number, MoveSet>;
-  /** The classes of actions that the cycle must take, whether or not they are enabled. */
+  /** The ids of the groups of actions that the cycle must take, whether or not they are enabled, such as ticks. */
   readonly required: readonly number[];
 }
 
 /**
- * Finds where fair behaviors can end: in a state that enables no fair action, or in a cycle. The classes and their
- * meaning are those of the plain search: see `ActionClasses` and `FairnessJudge`.
+ * Finds where fair behaviors can end: in a state that enables no fair action, or in a cycle. Fair actions are grouped
+ * into *classes* as in the plain search: see `ActionClasses` and `FairnessJudge`.
  *
- * Cost: in each round, one backward saturation for each class. Few rounds are needed in practice.
+ * Cost: in each iteration, one backward reachability search for each class. Few iterations are needed in practice.
  * Source: Emerson & Lei, "Modalities for Model Checking", Sci. Comput. Program. 8(3), 1987.
  */
 export class FairCycles {
   readonly classes: ActionClasses;
-  /** The classes of fair actions that contain ticks. A state in which time passes without any change satisfies them. */
+  /**
+   * The ids of the groups of fair actions that contain ticks. A state in which time passes without any change satisfies
+   * their fairness.
+   */
   readonly ticks: readonly number[];
   /**
-   * The alternative rules for a cycle that can really repeat in a timed model: it lets time pass, or none of its moves
-   * needs time. See `lassoInTime`.
+   * The alternative conditions under which a cycle can really repeat in a timed model: it lets time pass, or none of
+   * its steps needs time. See `lassoInTime`.
    */
   readonly rules: readonly CycleRule[];
   readonly #space: StateSpace;
   readonly #onRound: () => void;
   readonly #anyCycle: CycleRule;
   /**
-   * For each class of fair actions, the moves that belong to it. A state enables the class if it enables one of them.
+   * For each group of actions that fairness treats as one, the moves (transition rules) that belong to it. A state
+   * enables the group if it enables one of these moves.
    */
   readonly #enabling: ReadonlyMap<number, MoveSet>;
 
@@ -68,8 +78,8 @@ export class FairCycles {
   }
 
   /**
-   * The rule for cycles of the allowed moves. It leaves out the moves that can never be undone, which are most, and so
-   * makes the saturations fast.
+   * Describes the cycles that use only the `allowed` moves (transition rules). Most moves can never be undone, so they
+   * lie on no cycle. Leaving them out makes the search for cycles fast.
    */
   #ruleFor(allowed: readonly SymbolicMove[]): CycleRule {
     const moves = movesOnCycles(allowed);
@@ -92,8 +102,9 @@ export class FairCycles {
   }
 
   /**
-   * A set with all states in which a fair behavior that the automaton accepts can end. It disregards the order in which
-   * the automaton reads states, and how they are reached. For most properties that hold, it is empty.
+   * A superset of the states in which a fair behavior that violates the property can stay or cycle forever. It is
+   * cheap, because it disregards the order in which the property's automaton reads states, and how they are reached.
+   * For most properties that hold, the set is empty.
    */
   *possibleEnds(product: SetProduct): Pausable<number> {
     const space = this.#space;
@@ -112,8 +123,8 @@ export class FairCycles {
   }
 
   /**
-   * The pairs of `within` in which a behavior can stutter forever: no fair action is enabled, and the automaton
-   * accepts.
+   * The product states in `within` in which a behavior can stutter forever: no fair action is enabled, and the
+   * property's automaton accepts.
    */
   *stops(product: SetProduct, within: number): Pausable<number> {
     const { diagrams, closures } = this.#space.manager;
@@ -148,8 +159,8 @@ export class FairCycles {
 
   /**
    * The greatest subset of `within` in which each product state can reach all that a fair cycle needs: a state that
-   * `recurs` selects, and for each class of fair actions a step of that class. For weak fairness, a state that disables
-   * the class will do. A class with strong fairness only matters to the states that enable it.
+   * `recurs` selects, and for each group of fair actions a step of that group. For weak fairness, a state that disables
+   * the group will do. A group with strong fairness only matters to the states that enable it.
    */
   *#fairPart(
     product: SetProduct,
@@ -159,7 +170,7 @@ export class FairCycles {
   ): Pausable<number> {
     const { diagrams } = this.#space.manager;
     const { moves, serving, required } = rule;
-    // Classes of fair actions that no cycle can take come first, because they remove the most states.
+    // Groups of fair actions that no cycle can take come first, because they remove the most states.
     const ids = [...new Set([...required, ...this.#enabling.keys()])].sort(
       (id, other) => Number(serving.has(id)) - Number(serving.has(other)),
     );
@@ -183,7 +194,7 @@ export class FairCycles {
     return left;
   }
 
-  /** The product states among `pairs` that enable an action of the fair class `id`. */
+  /** The product states among `pairs` that enable an action of the group of fair actions with this `id`. */
   enabled(product: SetProduct, pairs: number, id: number): number {
     return product.where(
       pairs,
@@ -192,8 +203,8 @@ export class FairCycles {
   }
 
   /**
-   * The product states among `pairs` that satisfy the fair class `id`: by a step that stays among them, or, for ticks,
-   * by letting time pass without a change.
+   * The product states among `pairs` that satisfy the fairness of the group of actions `id`: by a step of that group
+   * that stays in `pairs`, or, for ticks, by letting time pass without a change.
    */
   served(product: SetProduct, pairs: number, { serving }: CycleRule, id: number): number {
     const space = this.#space;

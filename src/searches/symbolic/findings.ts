@@ -24,7 +24,10 @@ interface Wanted {
 
 /** Finds the counterexamples, witnesses and errors in a state space that has been explored. */
 export class Findings {
-  /** For each property, the predicates that have been evaluated for it. Each counts how often it has run. */
+  /**
+   * For each property, the predicates that have been evaluated for it. Each counts how often the user's function was
+   * called.
+   */
   readonly predicates = new Map<string, SetPredicate[]>();
   readonly #space: StateSpace;
   #paths: ShortestPaths | undefined;
@@ -63,7 +66,7 @@ export class Findings {
   /**
    * A shortest counterexample or witness of a property, if there is one.
    *
-   * @throws SpecError if the property throws an error in a state that is nearer.
+   * @throws SpecError if the property throws an error in a state that is nearer to the initial states.
    */
   *traceAbout(name: string, property: SafetyProperty): Pausable<Trace | undefined> {
     const { manager } = this.#space;
@@ -75,8 +78,8 @@ export class Findings {
     const goal = manager.diagrams.union(found, failed);
     if (goal === none) return undefined;
     const path = yield* this.paths.to(goal);
-    // The plain search's test of the property has to confirm the path. For a property of steps, it also finds the last
-    // step.
+    // The plain search's test of the property has to confirm the path. For a step invariant or a refinement, that test
+    // also finds the violating last step.
     const finds = testPathEnd(system, name, property, judges);
     const lastSteps = wanted.among === 'steps' ? successorsOf(system, path.at(-1)!) : undefined;
     const paths = lastSteps?.map(({ slots }) => [...path, slots]) ?? [path];
@@ -88,7 +91,7 @@ export class Findings {
   /**
    * The reached states in which a predicate of a liveness property is true.
    *
-   * @throws SpecError if it throws an error in one.
+   * @throws SpecError if it throws an error in a reached state.
    */
   *statesWith(name: string, holds: (view: View) => boolean): Pausable<number> {
     const { reached, manager } = this.#space;
@@ -163,8 +166,8 @@ export class Findings {
       predicate.expect(asked);
       return yield* predicate.select(among === 'states' ? checked : deadlocks, result);
     }
-    // If the property allows a step that changes nothing, only the moves that change what it reads need a check. These
-    // are usually few.
+    // If the property allows a step that changes nothing, only the steps that change what the property reads need a
+    // check. These are usually few.
     const { found, failed } = yield* predicate.select(reached, result);
     const isStrict = found !== none || failed !== none;
     const noticed = isStrict ? moves : moves.filter(predicate.changeTest(true));

@@ -5,27 +5,38 @@ import type { SymbolicMove } from './move.ts';
 import type { Variable } from './variables.ts';
 
 /**
- * Finds the moves of sets of states. A chart is asked only about a local state and a message that occur together in one
- * state, so it computes the same steps as in the plain search.
+ * Discovers the moves (transition rules) that sets of states enable. A chart is only run on a local state and a message
+ * that occur together in one state, so it computes the same steps as in the plain search.
  *
- * A delivery depends on two variables, a channel and its receiver. It is learned at the upper one, from the values of
- * the lower one in the nodes below.
+ * A delivery depends on two diagram variables, a channel and its receiver. It is discovered at the one that is higher
+ * in the diagram, by looking up the values of the other one in the nodes below.
  */
 export class Learner {
-  /** All moves so far, including those that change nothing. */
+  /** All moves (transition rules) found so far, including those that change nothing. */
   readonly moves: SymbolicMove[] = [];
-  /** The number of values and deliveries whose moves are known. */
+  /**
+   * How often moves were computed: once for each value of a diagram variable, and once for each delivery of a message
+   * to a process's local state.
+   */
   learnedCount = 0;
-  /** The total number of messages in the values that were learned. */
+  /** The total number of messages in all contents of channels seen so far, for the estimate of memory. */
   messageCount = 0;
   readonly #diagrams: Diagrams;
   readonly #encoding: Encoding;
-  /** For each level and each value, whether the moves that depend only on that value have been learned. */
+  /**
+   * For each diagram variable and each of its values, whether the steps that start from that value alone, such as
+   * timeouts, have been computed.
+   */
   readonly #hasOwnMoves: readonly boolean[][];
   readonly #offered: readonly (readonly number[])[][];
-  /** For each process, the pairs of its value and a message for which the delivery has been learned. */
+  /**
+   * For each process, the pairs of a value of its diagram variable and a message for which the delivery has been
+   * computed.
+   */
   readonly #hasDeliveries: readonly PairMap[];
-  /** For each process, the lowest level that holds messages to it, or -1 if it receives none. */
+  /**
+   * For each process, the position of the last diagram variable that holds messages to it, or -1 if it receives none.
+   */
   readonly #lastChannels: readonly number[];
   readonly #keys: Readonly<Record<'items' | 'ofValue' | 'ofItem' | 'all', number>>;
 
@@ -43,7 +54,7 @@ export class Learner {
     this.#keys = { items: key, ofValue: key + 1, ofItem: key + 2, all: key + 3 };
   }
 
-  /** Learns the moves of all states in a set. */
+  /** Computes the moves (transition rules) that the states of a set enable, and adds the new ones to `moves`. */
   learnAll(set: number, level = 0): void {
     const diagrams = this.#diagrams;
     if (set === none || set === unit || diagrams.cached(this.#keys.all, set, 0) >= 0) return;
@@ -55,8 +66,8 @@ export class Learner {
   }
 
   /**
-   * Learns the moves that one edge of a diagram enables: those of its value alone, and the deliveries that involve this
-   * value and a level below.
+   * Computes the moves (transition rules) for one edge of a diagram, which gives the variable at `level` this `value`:
+   * those that depend on the value alone, and the deliveries that combine it with a variable further down.
    */
   learn(level: number, value: number, child: number): void {
     const variable = this.#encoding.variables[level]!;
@@ -96,7 +107,10 @@ export class Learner {
     this.#add(this.#encoding.deliveries(process, value, item));
   }
 
-  /** The items that the channels in a node and below offer to a process, as a set of tuples of length 1. */
+  /**
+   * The ids of the in-flight messages that a process can receive from the channels in a diagram node and its
+   * descendants, as a set of tuples of length 1.
+   */
   #itemsTo(process: number, node: number, level: number): number {
     if (level > this.#lastChannels[process]!) return none;
     const diagrams = this.#diagrams;

@@ -4,16 +4,16 @@ import type { Relation } from './relation.ts';
 import type { DiagramManager } from './diagram-manager.ts';
 
 /**
- * A set of moves, with operations that apply them to sets of states once the search has ended. As in the plain search,
- * a move of the environment only counts as a step where it changes the state, so an idle tick doesn't. Each relation is
- * built when it is first needed.
+ * A set of moves (transition rules), with operations that apply them to sets of states once all reachable states are
+ * known. As in the plain search, a move of the environment, such as a tick, only counts as a step in the states that it
+ * changes. Each transition relation is built when it is first needed.
  */
 export class MoveSet {
   readonly moves: readonly SymbolicMove[];
   readonly #manager: DiagramManager;
   /**
-   * The moves in two groups: those that count as a step wherever they are enabled, and those that only count where they
-   * change the state.
+   * The moves in two groups: those that count as a step wherever they are enabled, and those, such as ticks, that only
+   * count in states that they change.
    */
   readonly #groups: readonly (readonly SymbolicMove[])[];
   readonly #forward: Relation[] = [];
@@ -28,21 +28,27 @@ export class MoveSet {
     this.#groups = [moves.filter((move) => !mayIdle(move)), moves.filter(mayIdle)];
   }
 
-  /** For each level, the relation of the moves that start at it, as `Closures` needs them. */
+  /**
+   * For each diagram variable, the transition relation of the moves that involve it and no variable above it, as
+   * `Closures` needs them.
+   */
   get byLevel(): readonly Relation[] {
     const changes = ({ from, to, operators }: SymbolicMove) => from !== to || operators.length > 0;
     this.#byLevel ??= this.#manager.relations.byLevel(this.moves.filter(changes));
     return this.#byLevel;
   }
 
-  /** The states of a set with a step into `target`, which may be `anyState`. */
+  /**
+   * The states of `set` that have a step into the set `target`. With `anyState` as the target, those that have any
+   * step.
+   */
   sources(set: number, target: number): number {
     return this.#union(this.#forward, (relation, mustChange) =>
       this.#manager.relations.sources(set, relation, target, mustChange),
     );
   }
 
-  /** The states after a step from a set. */
+  /** The successors of the states in a set. */
   successors(set: number): number {
     return this.#union(this.#forward, (relation, mustChange) =>
       this.#manager.relations.successors(set, relation, mustChange),

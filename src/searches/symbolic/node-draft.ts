@@ -5,15 +5,15 @@ import { none, type Diagrams } from './diagrams.ts';
 const fewValuesMax = 24;
 
 /**
- * Builds a node of a decision diagram from edges that arrive in any order. It also queues each value whose child has
- * grown. After {@link finish}, it can build the next node.
+ * Builds a node of a decision diagram from edges that arrive in any order. It also queues each edge whose child set has
+ * gained tuples, so that the caller can process that edge again. After {@link finish}, it can build the next node.
  */
 export class NodeDraft {
   readonly #diagrams: Diagrams;
-  /** For each value, the child that its edge has so far, or the empty set. */
+  /** For each value of the node's variable, the set to which its edge leads so far, or the empty set. */
   #children = new Int32Array(64);
   #isQueued = new Int32Array(64);
-  /** The values that have a child. */
+  /** The values of the node's variable that have an edge so far. */
   #values = new Int32Array(64);
   #count = 0;
   readonly #queue: number[] = [];
@@ -24,7 +24,7 @@ export class NodeDraft {
     this.#diagrams = diagrams;
   }
 
-  /** Adds tuples to the child for a value. */
+  /** Adds the tuples of the set `child` to the set to which the edge for `value` leads. */
   add(value: number, child: number): void {
     if (child === none) return;
     if (value >= this.#children.length) {
@@ -52,7 +52,7 @@ export class NodeDraft {
     return Array.from(this.#values.subarray(0, this.#count), (value) => this.child(value));
   }
 
-  /** Takes the next value whose child has grown from the queue. Returns -1 if there is none. */
+  /** Dequeues the value of the next edge whose child set has gained tuples. Returns -1 if there is none. */
   nextGrown(): number {
     if (this.#head === this.#tail) return -1;
     const value = this.#queue[this.#head++]!;

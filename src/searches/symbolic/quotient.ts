@@ -6,16 +6,16 @@ import type { Relation } from './relation.ts';
 import type { DiagramManager } from './diagram-manager.ts';
 import type { Variable } from './variables.ts';
 
-/** The part of a property's question that concerns one variable, such as "has participant 1 committed?". */
+/** Something that a property reads from one diagram variable, such as "has participant 1 committed?". */
 export interface Reading {
   readonly level: number;
-  /** The answer if the variable has this value, as a number. Equal numbers mean equal answers. */
+  /** What the property reads if the variable has this value, encoded as a number. Equal numbers mean equal results. */
   readonly answerFor: (value: number) => number;
 }
 
 /**
- * A function from the tuples of a quotient to numbers: the sum of one term for each position. It represents the answer
- * to one question, or a `view.count`.
+ * A number that a property gets from a state, such as the result of `view.count`, as a sum with one term for each
+ * diagram variable that the property reads. A single read is a sum with one term.
  */
 export interface Sum {
   /** The key under which operations with this sum cache their results. */
@@ -24,13 +24,16 @@ export interface Sum {
 }
 
 /**
- * Groups the values of one level into classes that give the same answers to all questions. The first value that is seen
- * of a class represents it.
+ * Groups the values of one diagram variable into classes that a property can't tell apart, such as all local states in
+ * which a participant has committed. Each class is represented by the first of its values that was seen.
  */
 class Classes {
   readonly level: number;
   readonly draft: NodeDraft;
-  /** All pairs of a class before a step and a class after it. The values of a quotient are indices into this list. */
+  /**
+   * The pairs seen so far of the variable's class before a step and its class after that step. The tuples of a
+   * `Quotient` hold indices into this list.
+   */
   readonly pairs: (readonly [number, number])[] = [];
   readonly #readings: readonly Reading[];
   readonly #firsts: number[] = [];
@@ -63,17 +66,21 @@ class Classes {
 }
 
 /**
- * Reduces a set of states or steps to the differences that a property's questions can see: levels that no question
- * reads are dropped, and values with equal answers are merged. A state counts as a step to itself.
+ * Reduces a set of states or steps to the differences that a property can see. Diagram variables that it doesn't read
+ * are dropped, and values that look the same to it are merged. If it only reads who has committed, the result has one
+ * tuple for each combination of committed participants. A state counts as a step to itself.
  */
 export class Quotient {
   readonly #manager: DiagramManager;
   /**
-   * The classes of each level that a question reads, from the top. A tuple of the quotient has one value for each such
-   * level.
+   * For each diagram variable that the property reads, from the top, the groups of values that look the same to the
+   * property. A reduced tuple has one entry for each of these variables.
    */
   readonly #read: readonly Classes[];
-  /** For each level up to the last that is read, its index in `#read`. */
+  /**
+   * For each position in the diagram, the index of its variable in `#read`. Undefined if the property doesn't read that
+   * variable.
+   */
   readonly #indices: (number | undefined)[] = [];
   readonly #readsMessages: boolean;
   readonly #key: number;
@@ -94,10 +101,10 @@ export class Quotient {
   }
 
   /**
-   * Makes a function that tells whether a move may change the answer to one of the questions.
+   * Makes a function that tells whether a move (transition rule) may change something that the property reads.
    *
-   * @param isExplored - Whether operators have been applied to all values that matter. If not, any operator on a level
-   * that is read counts as a change.
+   * @param isExplored - Whether the moves' updates have been applied to all reachable values. If not, any update to a
+   *   variable that the property reads counts as a change.
    */
   changeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
     const differ = ({ level }: Variable, from: number, to: number) =>
@@ -113,7 +120,10 @@ export class Quotient {
     return ({ owner, from, to, operators }) => differ(owner, from, to) || operators.some(isNoticed);
   }
 
-  /** Computes the quotient of a set of states or, given a relation, of the steps that change these states. */
+  /**
+   * Reduces a set of states to what the property can see of them. Given the relation `steps`, it instead reduces the
+   * steps that change these states.
+   */
   of(set: number, steps: Relation | undefined): number {
     return steps === undefined ? this.#ofStates(set, 0) : this.#of(set, 0, steps, 0);
   }
@@ -126,9 +136,9 @@ export class Quotient {
   }
 
   /**
-   * The quotient of the steps from the tuples of a node.
+   * Reduces the steps from the tuples of a diagram node to what the property can see of them.
    *
-   * @param hasChanged - 1 if the step has changed a level above, and otherwise 0.
+   * @param hasChanged - 1 if the step has changed a variable above this node, and otherwise 0.
    */
   #of(node: number, level: number, steps: Relation, hasChanged: number): number {
     const { diagrams, relations } = this.#manager;
@@ -150,13 +160,14 @@ export class Quotient {
   }
 
   /**
-   * The inverse of {@link of}: the states of `set` that map into `part` of the quotient or, given a relation, that have
-   * a step which does.
+   * The inverse of {@link of}: the states of `set` whose reduced tuple is in `part`. Given the relation `steps`, the
+   * states that have a step whose reduced tuple is in `part`.
    */
   lift(set: number, steps: Relation | undefined, part: number): number {
     const { diagrams, relations } = this.#manager;
     const lifted = (node: number, level: number, relation: Relation, wanted: number): number => {
-      // `wanted` packs two values into one cache operand: twice the part's node, plus 1 if a level above has changed.
+      // `wanted` packs two values into one cache operand: twice the current node of `part`, plus 1 if the step has
+      // changed a variable further up.
       const below = wanted >> 1;
       const hasChanged = wanted & 1;
       if (below === none || (relation === relations.identity && hasChanged === 0)) return none;
@@ -180,8 +191,8 @@ export class Quotient {
   }
 
   /**
-   * Finds a real state in `set` that maps to a tuple of the quotient. Returns it with the state after its step, which
-   * is the same state if there are no steps.
+   * Finds a real state in `set` that {@link of} reduces to `tuple`. Returns that state and the state after its step.
+   * The two are equal if `steps` is undefined.
    */
   memberOf(
     set: number,
@@ -223,7 +234,8 @@ export class Quotient {
   }
 
   /**
-   * The classes that a level has in a part of the quotient, before (0) or after (1) the step. Empty if it isn't read.
+   * Which groups of values the diagram variable at `level` has in a set of reduced tuples, before (`side` 0) or after
+   * (1) the step. Each group is given by one of its values. Empty if the property doesn't read the variable.
    */
   classesIn(part: number, level: number, side: 0 | 1): ReadonlySet<number> {
     const { diagrams } = this.#manager;
@@ -236,16 +248,16 @@ export class Quotient {
   }
 
   /**
-   * The answer to one question before (0) or after (1) the step, as a `Sum` with a single term. The same arguments give
-   * the same object.
+   * The result of one read of the property, before (`side` 0) or after (1) the step, as a `Sum` with a single term. The
+   * same arguments give the same object.
    */
   answerTo(reading: Reading, side: 0 | 1): Sum {
     return getOrMake(this.#sums[side], reading, () => this.sumOf([reading], side));
   }
 
   /**
-   * Makes the `Sum` that adds up the answers of readings on different levels. Each answer must be the same for all
-   * values of a class.
+   * Makes the `Sum` that adds up reads of different diagram variables, as `view.count` does. Each read must give the
+   * same result for all values that this quotient merges.
    */
   sumOf(readings: readonly Reading[], side: 0 | 1): Sum {
     const terms: Sum['terms'][number][] = [];

@@ -4,30 +4,43 @@ import { NodeDraft } from './node-draft.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
 
 /**
- * One alternative in a relation: what some moves do to one level, and the relation that they apply to the levels below.
+ * One alternative in a transition relation: what some steps do to one diagram variable, and in `rest`, what they do to
+ * the variables below it.
  */
 export interface Branch {
-  /** The operator that changes this level. Undefined if the level gets the value `to`, or keeps its value. */
+  /** The update to this diagram variable. Undefined if the variable gets the value `to`, or keeps its value. */
   readonly operator: VariableOperator | undefined;
-  /** If this level's variable owns the moves, its new value. Otherwise -1. */
+  /**
+   * The variable's new value, if the steps start from one fixed value of this variable (it is their
+   * `SymbolicMove.owner`). Otherwise -1.
+   */
   readonly to: number;
   readonly rest: Relation;
 }
 
 /**
- * The transition relation of some moves, from one level downward. Above the level of their owner, moves share a tree
- * that grows as they are learned. Below it, they share immutable chains of operators.
+ * The transition relation of some moves (transition rules), for one diagram variable and all variables below it.
+ *
+ * Each move starts from a fixed value of one variable, its `owner`. For the variables above the owner, moves share a
+ * tree of relations, which grows as moves are discovered. For those below, they share immutable linked lists of
+ * updates.
  */
 export class Relation {
   /** The first of the keys under which operations on this relation cache their results: see {@link keyOffsets}. */
   readonly key: number;
-  /** The branches of the moves that another level owns. They apply to any value that their operator allows. */
+  /**
+   * The alternatives that don't need one fixed value of this variable, such as adding a message to an inbox or leaving
+   * the variable alone. Each applies to any value that its update allows.
+   */
   readonly branches: Branch[] = [];
-  /** For each value of this level's variable, the branches of the moves that it owns and that start from that value. */
+  /**
+   * For each value of this relation's diagram variable, the alternatives that apply only to that value. For a process's
+   * variable, these are the steps that the process itself takes from that local state.
+   */
   readonly owned: (Branch[] | undefined)[] = [];
   /**
-   * The chains that consist of one more operator followed by this relation, by that operator. Equal chains are shared
-   * through it.
+   * For each update, the relation that applies it to the variable above and then continues with this relation. Through
+   * this cache, moves with the same updates share their relations.
    */
   readonly longer = new Map<VariableOperator | undefined, Relation>();
 
@@ -36,8 +49,8 @@ export class Relation {
   }
 
   /**
-   * Calls `visit` for each step from a value, with the new value and the relation for the levels below. It runs no
-   * chart, so the search must have taken these steps before.
+   * Calls `visit` for each step from a value of this diagram variable, with the new value and the relation for the
+   * variables below. It runs no chart, so the search must have taken these steps before.
    */
   forEach(value: number, visit: (to: number, rest: Relation) => void): void {
     for (const { operator, rest } of this.branches) {
@@ -63,7 +76,7 @@ export const keyOffsets = {
 };
 const keyCount = 10;
 
-/** Stands for the set of all states, as the target of {@link Relations.sources}. */
+/** Stands for the set of all states, as the `target` argument of {@link Relations.sources}. */
 export const anyState = -1;
 
 /**
@@ -71,9 +84,9 @@ export const anyState = -1;
  * doesn't count.
  */
 export class Relations {
-  /** The relation that changes nothing. Every chain of operators ends with it. */
+  /** The relation that changes nothing. It applies to all variables below the last one that a step changes. */
   readonly identity: Relation;
-  /** The number of relations that were made, including those for the lower levels of others. */
+  /** The number of `Relation` objects that were made, including those nested in others, for the estimate of memory. */
   count = 0;
   readonly #diagrams: Diagrams;
   readonly #levelCount: number;
@@ -87,7 +100,7 @@ export class Relations {
     this.identity.branches.push({ operator: undefined, to: -1, rest: this.identity });
   }
 
-  /** Builds the relation of some moves, starting at the top level. */
+  /** Builds the transition relation of some moves (transition rules), over all diagram variables. */
   of(moves: readonly SymbolicMove[] = []): Relation {
     const root = new Relation(this.#diagrams);
     this.count += 1;
@@ -96,8 +109,8 @@ export class Relations {
   }
 
   /**
-   * Builds the relation in which the owner of each move goes from its new value to its old one, as {@link predecessors}
-   * needs it.
+   * Builds the transition relation for going backward, as {@link predecessors} needs it: `from` and `to` of each move
+   * are swapped. The moves' updates to other variables aren't inverted here.
    */
   reversed(moves: readonly SymbolicMove[]): Relation {
     const root = this.of();
@@ -105,21 +118,24 @@ export class Relations {
     return root;
   }
 
-  /** Builds one relation for each level, with the moves whose topmost variable is at that level. */
+  /**
+   * Builds one transition relation for each diagram variable, from the moves that involve this variable and none above
+   * it.
+   */
   byLevel(moves: readonly SymbolicMove[] = []): readonly Relation[] {
     const roots = Array.from({ length: this.#levelCount }, () => this.of());
     for (const move of moves) this.addByLevel(roots, move);
     return roots;
   }
 
-  /** Adds a move to the result of {@link byLevel}. */
+  /** Adds a move (transition rule) to the list of relations that {@link byLevel} has built. */
   addByLevel(roots: readonly Relation[], move: SymbolicMove): void {
     let top = move.owner.level;
     for (const { variable } of move.operators) top = Math.min(top, variable.level);
     this.add(roots[top]!, top, move);
   }
 
-  /** Adds a move to a relation that starts at the level `top`. */
+  /** Adds a move (transition rule) to a relation that covers the diagram variables from position `top` down. */
   add(root: Relation, top: number, { owner, from, to, operators }: SymbolicMove): void {
     const byLevel: (VariableOperator | undefined)[] = [];
     for (const operator of operators) byLevel[operator.variable.level] = operator;
@@ -144,7 +160,8 @@ export class Relations {
   }
 
   /**
-   * Makes later relations share no chains with earlier ones, so that they don't use results that were cached for those.
+   * Keeps relations that are built later from sharing parts with earlier ones, so that they don't use the results that
+   * were cached for the earlier ones.
    */
   forgetChains(): void {
     this.identity.longer.clear();
@@ -158,7 +175,7 @@ export class Relations {
     });
   }
 
-  /** The image of a set: all states to which a move of the relation leads from it. */
+  /** The image of a set: all successors of its states under the transition relation. */
   successors(set: number, relation: Relation, mustChange = false): number {
     if (set === none || relation === this.identity) return mustChange ? none : set;
     const diagrams = this.#diagrams;
@@ -183,7 +200,7 @@ export class Relations {
 
   /**
    * The preimage of `set`, restricted to `within`. Undoing a tick or a crash gives many unreachable states, so the
-   * restriction is applied at each level.
+   * restriction is applied at each variable of the diagram, and not only at the end.
    *
    * @param relation - From {@link reversed}, once the search has ended.
    */
@@ -237,7 +254,7 @@ export class Relations {
     return diagrams.store(key, set, target, result);
   }
 
-  /** Whether one of the moves is enabled in one of the states. */
+  /** Whether some state of the set has a step in the transition relation. */
   isEnabled(set: number, relation: Relation): boolean {
     if (set === none || relation === this.identity) return set !== none;
     const diagrams = this.#diagrams;

@@ -4,30 +4,42 @@ import type { Learner } from './move-learner.ts';
 import type { SymbolicMove } from './move.ts';
 import type { Branch, Relation, Relations } from './relation.ts';
 
-/** Learning the moves of one value takes about as long as this many lookups in the cache of the diagrams. */
+/**
+ * Computing the steps for one new value of a diagram variable takes about as long as this many lookups in the cache of
+ * the diagrams.
+ */
 const learningCost = 500;
 
-/** The state of the saturation at one level. The frames replace the call stack, so that the saturation can pause. */
+/**
+ * One stack frame of the saturation algorithm, which recurses once for each diagram variable. An explicit stack
+ * replaces the call stack, so that the saturation can pause.
+ */
 class Frame {
   readonly draft: NodeDraft;
-  /** The node to which this frame applies the relation `task`, before it saturates the result. */
+  /**
+   * The input of this stack frame: the diagram node to which it applies the transition relation `task`, before it adds
+   * all states that the result can reach.
+   */
   node = none;
   task: Relation;
   /**
-   * How many edges of `node` have been started. Once all are, the frame goes on with the edges of `draft` that have
-   * grown.
+   * How many edges of `node` have been started. Once all are done, the edges of the result `draft` whose sets have
+   * gained tuples are processed.
    */
   edgeCount = 0;
   /**
-   * The value of the edge that is being processed. The next fields hold its child, the relation that is applied to it,
-   * and how many branches of that relation have been started.
+   * The variable's value on the diagram edge that is being processed. The next fields hold the edge's child, the
+   * transition relation that is applied to it, and how many alternatives of that relation have been started.
    */
   value = 0;
   child = none;
   relation: Relation;
   branchCount = 0;
   ownedCount = 0;
-  /** The branch that waits for a result from the level below. */
+  /**
+   * The alternative of the transition relation whose result for the lower variables is being computed by the next stack
+   * frame.
+   */
   branch: Branch | undefined;
 
   constructor(diagrams: Diagrams, identity: Relation) {
@@ -44,7 +56,10 @@ class Frame {
     this.ownedCount = 0;
   }
 
-  /** The next branch of the relation that is enabled for the value of the current edge. Undefined if none is left. */
+  /**
+   * The next alternative of the transition relation that is enabled for the value on the current diagram edge.
+   * Undefined if none is left.
+   */
   nextBranch(): Branch | undefined {
     const { branches, owned } = this.relation;
     while (this.branchCount < branches.length) {
@@ -58,7 +73,10 @@ class Frame {
     return own !== undefined && this.ownedCount < own.length ? own[this.ownedCount++] : undefined;
   }
 
-  /** Adds an edge to the draft, for a branch whose result on the lower levels is `below`. */
+  /**
+   * Completes one alternative of the transition relation: adds an edge from the variable's new value to `below`, the
+   * result for the lower variables, to the node that is being built.
+   */
   accept({ operator, to }: Branch, below: number): void {
     if (below === none) return;
     const value = operator === undefined ? this.value : operator.apply(this.value);
@@ -67,10 +85,12 @@ class Frame {
 }
 
 /**
- * Adds all states that a set can reach, and learns their moves on the way.
+ * The saturation algorithm: adds all states that a set can reach, and discovers their moves (transition rules) on the
+ * way.
  *
- * A node is saturated if no move that stays at its level or below leads out of it. Each new node is saturated at once,
- * from the bottom up. Such nodes tend to be part of the final diagram, while breadth-first layers need many others.
+ * A diagram node is *saturated* if its set is closed under all moves that involve only its variable and those below.
+ * Each new node is saturated at once, from the bottom up. Such nodes tend to be part of the final diagram, while
+ * breadth-first layers need many others.
  *
  * Relations grow while results are cached for them. That is safe because only saturated nodes are used, and all their
  * moves are known.
@@ -78,20 +98,26 @@ class Frame {
  * Source: Ciardo, Marmorstein & Siminiceanu, "Saturation Unbound", 2003.
  */
 export class Saturation {
-  /** The moves that {@link leaveOut} has excluded from saturation, as one relation for each level that owns some. */
+  /**
+   * The moves (transition rules) that {@link leaveOut} has excluded from saturation. They form one transition relation
+   * for each `owner` variable, by that variable's position in the diagram.
+   */
   leftOut = new Map<number, Relation>();
   readonly #diagrams: Diagrams;
   readonly #relations: Relations;
   readonly #learner: Learner;
-  /** For each level, the relation of the moves whose topmost variable is at that level. */
+  /** For each diagram variable, the transition relation of the moves that involve this variable and none above it. */
   #roots: readonly Relation[];
   #isLeftOut: (move: SymbolicMove) => boolean = () => false;
-  /** How many of the learner's moves have been added to relations. */
+  /** How many entries of `Learner.moves` have been added to the transition relations. */
   #placedCount = 0;
-  /** The cache key for saturating a node to which no move is applied first. */
+  /** The cache key for saturating a diagram node as it is, without first applying a transition relation to it. */
   #key: number;
   readonly #frames: readonly Frame[];
-  /** The level of the deepest frame in use, or -1 if no saturation is running. */
+  /**
+   * The level of the decision diagram that is being processed, which is also the top of the stack `#frames`. -1 if no
+   * saturation is running.
+   */
   #level = -1;
   #result = none;
 
@@ -105,12 +131,13 @@ export class Saturation {
   }
 
   /**
-   * Excludes some moves from saturation: they are still learned, but not taken. Call this only between saturations, and
-   * only to exclude more moves than before.
+   * Excludes some moves (transition rules) from saturation, such as those that may leave the constraint. They are still
+   * discovered, but not taken. Call this only between saturations, and only to exclude more moves than before.
    */
   leaveOut(isLeftOut: (move: SymbolicMove) => boolean): void {
     this.#isLeftOut = isLeftOut;
-    // Results that were cached with the earlier moves are no longer valid, so all relations are rebuilt with new keys.
+    // Results that were cached before more steps were excluded are no longer valid, so rebuild all transition relations
+    // with new cache keys.
     this.#relations.forgetChains();
     this.#roots = this.#relations.byLevel();
     this.#key = this.#diagrams.newKeys();
@@ -119,14 +146,17 @@ export class Saturation {
     this.#placeMoves();
   }
 
-  /** Begins to saturate a set. */
+  /** Begins to add all states that a set can reach. Call {@link advance} to do the work. */
   start(set: number): void {
     const { identity } = this.#relations;
     this.#result = this.#known(set, identity);
     if (this.#result < 0) this.#descend(set, identity);
   }
 
-  /** Continues the saturation for about this many lookups. Returns the saturated set, or -1 if there is more to do. */
+  /**
+   * Continues the saturation for about this many cache lookups. Returns the set of all states that were reached, or -1
+   * if there is more to do.
+   */
   advance(lookups: number): number {
     const diagrams = this.#diagrams;
     const learner = this.#learner;
@@ -176,8 +206,9 @@ export class Saturation {
   }
 
   /**
-   * Moves a frame on to its next edge, and returns false if none is left. The frame first applies its task to each edge
-   * of its node. Then it applies the moves of its level to each edge that has grown.
+   * Advances a stack frame to its next diagram edge, and returns false if none is left. The frame first applies the
+   * relation `task` to each edge of its input node. Then it applies the steps that begin at its own variable to each
+   * edge of the result whose set has gained tuples.
    */
   #nextEdge(frame: Frame): boolean {
     const { edges } = this.#diagrams;

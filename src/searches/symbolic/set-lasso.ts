@@ -14,7 +14,7 @@ import { disagreement, type ShortestPaths } from './shortest-path.ts';
 export interface SetLassoQuestion {
   readonly property: CompiledLiveness;
   readonly product: SetProduct;
-  /** The states of the product with the automaton that some behavior reaches. */
+  /** The reachable states of the product of the system and the property's automaton. */
   readonly reached: number;
   readonly fair: FairCycles;
   readonly rule: CycleRule;
@@ -70,7 +70,8 @@ function* componentAfter(
 
 /**
  * Builds a fair accepting cycle from `entry` inside a component. It keeps going to the nearest state that accepts or
- * that satisfies a starved class of fair actions, and returns to `entry` once nothing is missing.
+ * that satisfies the fairness of an action that the cycle still neglects, and returns to `entry` once nothing is
+ * missing.
  */
 function* cycleThrough(
   question: SetLassoQuestion,
@@ -114,7 +115,10 @@ function* cycleThrough(
   }
 }
 
-/** A shortest path of at least one step from `from` to `goal` inside a component. The result omits `from`. */
+/**
+ * A shortest path of at least one step from `from` to `goal` inside a strongly connected component. The result omits
+ * `from`.
+ */
 function* pathInside(
   { product, rule: { moves } }: SetLassoQuestion,
   component: number,

@@ -29,7 +29,7 @@ export interface LivenessFinding {
 
 /**
  * The product states in which a violating behavior can end. Without `rule`, it stutters there forever. With `rule`,
- * they lead to a cycle that follows that rule.
+ * these states lead to a cycle of the kind that `rule` describes.
  */
 interface Ends {
   readonly pairs: number;
@@ -40,12 +40,15 @@ interface Ends {
  * Decides liveness properties on a fully explored state space. It works like `LivenessCheck`, but on sets of states.
  */
 export class SetLiveness {
-  /** The number of rounds that the search for cycles has begun for the present property. */
+  /**
+   * The number of iterations that the search for fair cycles has begun for the current property, for progress reports.
+   */
   round = 0;
   readonly #space: StateSpace;
   readonly #findings: Findings;
   /**
-   * The searches for fair cycles, by their fairness as JSON, so that properties with the same fairness share relations.
+   * The searches for fair cycles, by their fairness as JSON, so that properties with the same fairness share their
+   * transition relations.
    */
   readonly #cycles = new Map<string, FairCycles>();
   readonly #hasBehavior = new Map<FairCycles, boolean>();
@@ -143,7 +146,10 @@ export class SetLiveness {
     return undefined;
   }
 
-  /** Decides a property that no behavior within the constraint violates, and finds out what the constraint hides. */
+  /**
+   * Decides a property that no behavior within the constraint violates, and finds out whether the constraint has cut
+   * off runs that were still waiting for the goal.
+   */
   *#decideInBounds(
     product: SetProduct,
     reached: number,

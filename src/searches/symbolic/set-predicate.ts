@@ -23,8 +23,8 @@ export interface Selected {
 type Outcome = 'true' | 'false' | 'error';
 
 /**
- * A part of the quotient for which the predicate's result is still unknown. All its tuples give the same first
- * `agreedCount` answers of those that an earlier run has asked for.
+ * A set of states, reduced to what the predicate can see, for which its result is still unknown. `earlier` lists what
+ * an earlier call of the predicate has read. All these states agree on the first `agreedCount` of those reads.
  */
 interface OpenPart {
   readonly part: number;
@@ -32,17 +32,17 @@ interface OpenPart {
   readonly agreedCount: number;
 }
 
-/** One call of the predicate, on a state that represents a part of the quotient with an unknown result. */
+/** One call of the user's predicate, on one state that stands for a set of states whose result is still unknown. */
 interface Run {
   readonly open: OpenPart;
   readonly tuple: readonly number[];
   readonly states: readonly [number[], number[]];
   readonly slots: readonly Int32Array[];
-  /** The questions that the predicate has asked in this call, in order. Its result depends only on their answers. */
+  /** What the predicate has read from the state in this call, in order. Its result depends only on these values. */
   readonly path: Sum[];
   /**
-   * The tuples that give the same answers as `tuple` to the first `agreedCount` questions of `path`. The others have
-   * moved to `splitOff`.
+   * The states, reduced to what the predicate can see, that agree with `tuple` on the first `agreedCount` reads in
+   * `path`. The others have moved to `splitOff`.
    */
   part: number;
   agreedCount: number;
@@ -58,9 +58,12 @@ interface Run {
 interface Tested {
   readonly level: number;
   readonly side: 0 | 1;
-  /** If set, the process is shown with this class of values, in place of its value in the state of the run. */
+  /**
+   * If set, the callback sees the process with this value of its diagram variable, instead of its value in the state on
+   * which the predicate was called.
+   */
   readonly substitute: number | undefined;
-  /** The questions that the callback has asked about this process. */
+  /** What the callback has read about this process. */
   readonly asked: Reading[];
   /** Whether the callback was aborted, because it was about to see a combination of values that may be unreachable. */
   isAbandoned: boolean;
@@ -72,14 +75,17 @@ const runsPerSlice = 200;
 /**
  * Evaluates a user's predicate on a whole set of states or steps.
  *
- * The predicate is opaque, but its result depends only on the answers to its questions. So it runs on one member of the
- * set, and the result stands for all tuples of the quotient with the same answers. The others are split off, question
- * by question, and treated in the same way. If it asks a new question, the quotient is too coarse, and is made again.
+ * The predicate is opaque, but its result depends only on what it reads, such as "has participant 1 committed?". So it
+ * is called on one member of the set, and the result stands for all states in which these reads give the same values.
+ * The other states are split off, read by read, and treated in the same way. This happens on a `Quotient`, the set
+ * reduced to the known reads, which is rebuilt whenever the predicate reads something new.
  *
- * It only ever gets the answers of a member: in other states, it might throw an error or never return.
+ * The predicate only ever sees values from a member of the set: in other states, it might throw an error or never
+ * return.
  *
- * Cost: one run for each sequence of answers that a state gives. That is few for `every` and `some`, which stop early,
- * and exponentially many for a predicate that reads all processes first. `view.count` is a single question.
+ * Cost: one call for each sequence of values that the predicate reads in some state. That is few for `every` and
+ * `some`, which stop early, and exponentially many for a predicate that reads all processes first. `view.count` is a
+ * single read.
  */
 export class SetPredicate {
   /** How often the user's predicate has been called. */
@@ -90,13 +96,16 @@ export class SetPredicate {
   readonly #examine: Examine;
   readonly #questions = new Map<string, readonly Reading[]>();
   #quotient: Quotient;
-  /** The keys of the questions that were first asked after the current quotient was built. */
+  /**
+   * The keys of the reads that the predicate first made after `#quotient` was built. That reduced set doesn't
+   * distinguish their results yet.
+   */
   readonly #newQuestions = new Set<string>();
   #isTooCoarse = false;
   #countsAtOnce: boolean;
   /**
-   * The tuples of the quotient for which the predicate is known to be true, false or an error. They are forgotten when
-   * garbage is collected.
+   * The states, as reduced by `#quotient`, for which the predicate is known to be true, false or an error. They are
+   * forgotten when garbage is collected.
    */
   #known = nothingKnown();
   #collections = 0;
@@ -109,21 +118,22 @@ export class SetPredicate {
     this.#quotient = new Quotient(manager, []);
   }
 
-  /** The number of different questions so far. */
+  /** How many different things the predicate has read so far, such as whether participant 1 has committed. */
   get questionCount(): number {
     return this.#questions.size;
   }
 
   /**
-   * Makes a function that tells whether a move may change the predicate's result for a state that has been evaluated.
+   * Makes a function that tells whether a move (transition rule) may change the predicate's result for a state that has
+   * been evaluated.
    */
   changeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
     return this.#quotient.changeTest(isExplored);
   }
 
   /**
-   * The states of `set` in which the predicate returns `result`. Given moves, the states from which one of these moves
-   * makes a change for which the predicate returns `result`.
+   * The states of `set` in which the predicate returns `result`. For a predicate on steps, pass `moves`. The result is
+   * then the states in which one of these moves makes a change for which the predicate returns `result`.
    */
   *select(set: number, result: boolean, moves?: readonly SymbolicMove[]): Pausable<Selected> {
     if (set === none) return { found: none, failed: none };
@@ -147,7 +157,8 @@ export class SetPredicate {
   }
 
   /**
-   * Adds the questions that the same function has asked in another search, so that the quotient is rebuilt less often.
+   * Declares what the same user function has read in another search, so that `#quotient`, the set reduced to these
+   * reads, is rebuilt less often.
    */
   expect(questions: ReadonlyMap<string, SlotQuestion>): void {
     for (const [key, question] of questions) this.#readingsOf(key, question);
@@ -169,8 +180,8 @@ export class SetPredicate {
   }
 
   /**
-   * Evaluates the predicate for each tuple of the quotient. Returns false if it has asked a new question, so that the
-   * quotient must be rebuilt.
+   * Evaluates the predicate on a set that is reduced to what the predicate is known to read. Returns false if the
+   * predicate has read something new, so that the reduction must be redone.
    */
   *#evaluate(set: number, steps: Relation | undefined, endsAtTrue: boolean): Pausable<boolean> {
     const { diagrams, encoding } = this.#manager;
@@ -208,8 +219,8 @@ export class SetPredicate {
   }
 
   /**
-   * Splits off the tuples that would have answered one of the run's questions differently, and returns the remaining
-   * ones.
+   * Splits off the states in which this call of the predicate would have read a different value, and returns the
+   * remaining ones. The call's result is valid for all of those.
    */
   #narrow(run: Run): number {
     const { open, path, tuple } = run;
@@ -265,14 +276,17 @@ export class SetPredicate {
     if (tested.isAbandoned) throw new Error('This state may not occur.');
   }
 
-  /** The classes of values that a process can have in the states that agree with all answers of the run so far. */
+  /**
+   * The values that a process's diagram variable can have in the states that agree with everything that this call of
+   * the predicate has read so far. Values that the predicate can't tell apart are listed once.
+   */
   #classesOf(run: Run, { level, side }: Pick<Tested, 'level' | 'side'>): ReadonlySet<number> {
     return this.#quotient.classesIn(this.#narrow(run), level, side);
   }
 
   /**
-   * Answers `view.count` as a single question, by calling its callback for each process with each class of values that
-   * the process can have. Undefined if the processes have to be counted one by one.
+   * Treats `view.count` as a single read, by calling its callback for each process in each of its possible local states
+   * that the predicate can tell apart. Undefined if the processes have to be counted one by one.
    */
   #count(run: Run, { side, slots, passes, test: code }: Counting): number | undefined {
     if (!this.#countsAtOnce || run.tested !== undefined || this.#isTooCoarse) return undefined;
@@ -290,7 +304,8 @@ export class SetPredicate {
         const classes = this.#classesOf(run, { level, side });
         const { part } = run;
         for (const value of classes) {
-          // The call for another class may have asked further questions, and so removed this class from the part.
+          // The callback may have read more while it ran on another value, which narrows the set of states. This value
+          // may no longer occur in them.
           const occurs = run.part === part || this.#classesOf(run, { level, side }).has(value);
           if (occurs) results.set(value, test(process, value));
         }
@@ -307,8 +322,8 @@ export class SetPredicate {
   }
 
   /**
-   * Calls the callback of `view.count` for one process, with `substitute` as its value if that is given. Returns 1 if
-   * the process passes, and otherwise 0.
+   * Calls the callback of `view.count` for one process, with `substitute` as the value of the process's diagram
+   * variable if that is given. Returns 1 if the process passes, and otherwise 0.
    */
   #test(
     run: Run,
@@ -338,8 +353,8 @@ export class SetPredicate {
       if (isUnreliable && !tested.isAbandoned) this.#countOneByOne();
       return result;
     } catch (error) {
-      // The result of an aborted callback isn't needed: either the class doesn't occur here, or the quotient is
-      // rebuilt.
+      // The result of an aborted callback isn't needed: either the substituted value doesn't occur in these states, or
+      // the callback has read something new and the evaluation starts again.
       if (tested.isAbandoned) return 0;
       throw error;
     } finally {
@@ -372,7 +387,7 @@ function nothingKnown(): Record<Outcome, number> {
 }
 
 /**
- * Wraps a function so that it returns a small number for each different answer. The function is called once for each
+ * Wraps a function so that it returns a small number for each different result. The function is called once for each
  * value.
  */
 function numbered(answerFor: SlotQuestion['answerFor']): (value: number) => number {

@@ -7,7 +7,10 @@ import type { MoveSet } from './move-set.ts';
 import { anyState } from './relation.ts';
 import type { StateSpace } from './state-space.ts';
 
-/** One state on a path through the product: as a set with a single pair, and as the slots of its system state. */
+/**
+ * One state on a path through the product of the system and a property's automaton. `pair` is the set that contains
+ * only this product state, and `slots` is its system state in array form.
+ */
 export interface Visit {
   readonly pair: number;
   readonly slots: Int32Array;
@@ -16,15 +19,15 @@ export interface Visit {
 }
 
 /**
- * The product of the system and a Büchi automaton. A state of the product is a *pair* of a location of the automaton
- * and the system state that the automaton has read last. A set of pairs is a diagram with the location as one more
- * level on top, so all operations on sets work on it. Without an automaton, there is only one location.
+ * The product of the system and a Büchi automaton. A state of the product is a *pair* of a *location* (a state of the
+ * automaton) and the system state that the automaton has read last. A set of pairs is a diagram with the location as
+ * one more variable on top, so all operations on sets work on it. Without an automaton, there is only one location.
  */
 export class SetProduct {
   readonly space: StateSpace;
   readonly automaton: Buchi;
   /**
-   * For each two locations of the automaton, the system states on which it goes from the first to the second, or
+   * For each two states of the automaton, the system states on which it goes from the first to the second, or
    * `anyState`.
    */
   readonly #guards: readonly (readonly number[])[];
@@ -48,8 +51,8 @@ export class SetProduct {
   }
 
   /**
-   * The initial states of the product: each initial system state, with the locations that the automaton reaches by
-   * reading it.
+   * The initial states of the product: each initial system state, paired with the automaton states that the automaton
+   * reaches by reading it.
    */
   get initial(): number {
     const { initial } = this.automaton;
@@ -58,7 +61,10 @@ export class SetProduct {
     );
   }
 
-  /** Builds a set of product states from the system states that `statesAt` gives for each location of the automaton. */
+  /**
+   * Builds a set of product states from the system states that `statesAt` gives for each state (location) of the
+   * automaton.
+   */
   pairs(statesAt: (location: number) => number): number {
     const { diagrams } = this.space.manager;
     const children = this.#guards.map((_, location) => statesAt(location));
@@ -67,42 +73,45 @@ export class SetProduct {
     return diagrams.make(base);
   }
 
-  /** The system states that a set of product states pairs with one location of the automaton. */
+  /** The system states that a set of product states pairs with one state (location) of the automaton. */
   at(pairs: number, location: number): number {
     return this.space.manager.diagrams.child(pairs, location);
   }
 
-  /** The system states that occur in a set of product states, with any location of the automaton. */
+  /** The system states that occur in a set of product states, with any state of the automaton. */
   statesIn(pairs: number): number {
     return this.#union([...this.#guards.keys()], (location) => this.at(pairs, location));
   }
 
-  /** Filters a set of product states: `select` gets the system states for each location, and returns those to keep. */
+  /**
+   * Filters a set of product states: `select` gets the system states that are paired with each state (location) of the
+   * automaton, and returns those to keep.
+   */
   where(pairs: number, select: (states: number, location: number) => number): number {
     return this.space.manager.diagrams.mapped(pairs, (location, states) =>
       select(states, location),
     );
   }
 
-  /** The product states among `pairs` in which the automaton is at an accepting location. */
+  /** The product states among `pairs` in which the automaton is in an accepting state. */
   accepting(pairs: number): number {
     return this.where(pairs, (states, location) =>
       this.automaton.accepting[location] ? states : none,
     );
   }
 
-  /** The system states among `states` on which the automaton can go from the location `from` to `to`. */
+  /** The system states among `states` on which the automaton can go from its state `from` to `to`. */
   read(states: number, from: number, to: number): number {
     const guard = this.#guards[from]![to]!;
     return guard === anyState ? states : this.space.manager.diagrams.intersection(states, guard);
   }
 
-  /** The system states that take the automaton from the location `from` into a product state in `target`. */
+  /** The system states that take the automaton from its state `from` into a product state in `target`. */
   entering(from: number, target: number): number {
     return this.#union([...this.#guards.keys()], (to) => this.read(this.at(target, to), from, to));
   }
 
-  /** The product states among `pairs` from which one of the moves leads into `target`. */
+  /** The product states among `pairs` that have a step into `target`, using only `moves`. */
   sources(pairs: number, moves: MoveSet, target: number): number {
     return this.where(pairs, (states, from) => moves.sources(states, this.entering(from, target)));
   }
@@ -114,7 +123,7 @@ export class SetProduct {
     );
   }
 
-  /** The product states in `within` to which one of the moves leads from `pairs`. */
+  /** The product states in `within` that are successors of `pairs`, using only `moves`. */
   successors(within: number, moves: MoveSet, pairs: number): number {
     const { diagrams } = this.space.manager;
     return this.where(within, (states, to) =>
@@ -134,8 +143,8 @@ export class SetProduct {
     const { diagrams, closures } = this.space.manager;
     for (let found = target; ;) {
       const closed: number[] = [];
-      // Saturation handles the steps in which the automaton stays at its location. Steps between locations follow
-      // below.
+      // `closures` handles the steps in which the automaton stays in its state. The steps that change the automaton's
+      // state follow below.
       for (const location of this.#guards.keys()) {
         const [most, known] = [within, found].map((set) =>
           this.read(this.at(set, location), location, location),
@@ -180,8 +189,8 @@ export class SetProduct {
   }
 
   /**
-   * Whether a set of product states has at most one location, at which the automaton can stay on all of them. One
-   * saturation then covers all steps inside the set.
+   * Whether all product states of a set have the same automaton state, and the automaton can stay in it on all of them.
+   * One reachability search on system states then covers all steps inside the set.
    */
   #isOneLocation(pairs: number): boolean {
     const locations = [...this.#guards.keys()].filter(
@@ -197,8 +206,8 @@ export class SetProduct {
     const { reached, steps, manager } = this.space;
     const { diagrams } = manager;
     const locations = [...this.#guards.keys()];
-    // Most automata can stay at their first location on any state. All reached states occur there, so this needs no
-    // search.
+    // Most automata can stay in their initial state whatever they read. That automaton state is then paired with every
+    // reached system state, so these pairs need no search.
     const waiting = this.automaton.initial.filter(
       (location) => this.#guards[location]![location] === anyState,
     );

@@ -31,8 +31,8 @@ const tooMany =
   'the symbolic search has too many states that can reach the goal only by leaving the bounds';
 
 /**
- * Decides an `alwaysReachable` property (`AG EF goal`) on sets, as `findGoalTrap` does on single states. Within the
- * constraint, one backward saturation is enough.
+ * Decides an `alwaysReachable` property (`AG EF goal`) on sets, as `findGoalTrap` does on single states. If no state is
+ * outside the constraint, one backward reachability search from the goal is enough.
  */
 export function* findSetTrap(question: SetTrapQuestion): Pausable<TrapFinding> {
   const { space, goal } = question;
@@ -43,8 +43,8 @@ export function* findSetTrap(question: SetTrapQuestion): Pausable<TrapFinding> {
 }
 
 /**
- * Checks suspected traps one at a time, by searching beyond the constraint. A state that reaches the goal there also
- * clears all states that lead to it.
+ * Checks suspected traps one at a time, by searching beyond the constraint. If a state reaches the goal there, no state
+ * that leads to it is a trap either.
  *
  * @param lost - The states that can't reach the goal within the constraint.
  */
@@ -71,8 +71,8 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     if (part.value === 'reached') left = yield* notLeading(space, left, end);
     return { trace, outcome: part.value };
   }
-  // States at the border of the constraint go first, because each clears many others. Once one fails, the loop below
-  // looks for the nearest trap.
+  // States with a step out of the constraint go first: if one reaches the goal, so do the many states that lead to it.
+  // Once one doesn't, the loop below looks for the nearest trap.
   while (spent() < expansionsMax) {
     const border = diagrams.intersection(left, space.border);
     if (border === none) break;
@@ -86,7 +86,7 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     else if (outcome === 'not found') open = { why: whyUndecided[outcome], suspect: trace };
     else if (left !== none && spent() > limit) open = { why: tooMany };
   }
-  // Even if the nearest suspect is undecided, a farther state may certainly be a trap.
+  // Even if the nearest suspected trap is undecided, a farther state may certainly be a trap.
   return certain === none ? (open ?? {}) : { trace: (yield* nearestIn(question, certain)).trace };
 }
 

@@ -6,16 +6,18 @@ import type { StateSpace } from './state-space.ts';
 import { ValueGraph } from './value-graph.ts';
 
 /**
- * The level of the automaton's location in a diagram of product states: above the first variable, which is at level 0.
+ * The position of the automaton's state in a diagram of product states: above the system's first variable, which is at
+ * position 0.
  */
 const locationLevel = -1;
 
 /**
  * Finds shortest paths from the initial states, after a search.
  *
- * Saturation doesn't know distances, and breadth-first layers are many times larger than its diagram. So this is an A*
- * search on sets, backward from the goal. Each move has one owner, so a state is at least as far from the start as the
- * sum of the moves that each variable needs to get its value. Only the states for which this bound leaves room are
+ * Saturation doesn't know distances, and breadth-first layers are many times larger than the diagram of all reachable
+ * states. So this is an A* search on sets, backward from the goal. Each step is attributed to one diagram variable,
+ * such as that of the process that acts. So a state is at least as far from the start as the sum of the steps that each
+ * variable needs to get its value. Only the states that can lie on a shortest path according to this bound are
  * expanded.
  *
  * Source: Edelkamp & Reffel, "OBDDs in Heuristic Search", 1998.
@@ -23,8 +25,8 @@ const locationLevel = -1;
 export class ShortestPaths {
   readonly #space: StateSpace;
   /**
-   * For each level and value, the fewest moves owned by that variable which lead from an initial value to this one.
-   * Their sum is the heuristic of the A* search.
+   * For each diagram variable and value, the fewest steps attributed to that variable (such as a process's own steps)
+   * that lead from an initial value to this one. The sum over all variables is the heuristic of the A* search.
    */
   readonly #distances: readonly (readonly number[])[];
   readonly #key: number;
@@ -42,7 +44,10 @@ export class ShortestPaths {
     this.#key = diagrams.newKeys(2);
   }
 
-  /** A shortest path from an initial state to a state in `goal`, as the slots of its states. It may collect garbage. */
+  /**
+   * A shortest path from an initial state to a state in `goal`, as a list of states in array form. It may collect
+   * garbage.
+   */
   *to(goal: number): Pausable<Int32Array[]> {
     const product = new SetProduct(this.#space);
     const within = product.pairs(() => this.#space.reached);
@@ -143,8 +148,8 @@ export class ShortestPaths {
 }
 
 /**
- * Builds a real path that visits one state of each layer. It starts in the last layer, which holds an initial state,
- * and ends in the first.
+ * Builds a real path that visits one state of each set in `layers`. The sets come from a backward search, so the path
+ * starts in the last one, which holds an initial state, and ends in the first.
  */
 function pathThrough(product: SetProduct, layers: readonly number[]): Visit[] {
   const path = [product.first(layers.at(-1)!)];

@@ -17,8 +17,8 @@ import type { Variable } from './variables.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /**
- * The bytes of heap for each learned move, relation and message. Measured with Node 20, for models with small and with
- * large contexts.
+ * The bytes of heap for each move (transition rule), transition relation and message that the search has stored.
+ * Measured with Node 20, for models with small and with large contexts.
  */
 const bytesPer = { move: 350, relation: 500, message: 6 };
 
@@ -37,7 +37,7 @@ export class StateSpace {
   failed = none;
   /** The deadlocked states that have been found. */
   deadlocks = none;
-  /** The moves of the reached states. It is empty until {@link explore} has ended. */
+  /** The moves (transition rules) that the reached states enable. Empty until {@link explore} has ended. */
   steps: MoveSet;
   readonly constraint: SetPredicate | undefined;
   readonly #learner: Learner;
@@ -67,7 +67,10 @@ export class StateSpace {
     this.#saturation = new Saturation(diagrams, relations, this.#learner);
   }
 
-  /** All moves that have been learned. The search for deadlocks also adds those of states outside the constraint. */
+  /**
+   * All moves (transition rules) found so far. The search for deadlocks also adds those of states outside the
+   * constraint.
+   */
   get moves(): readonly SymbolicMove[] {
     return this.#learner.moves;
   }
@@ -108,7 +111,10 @@ export class StateSpace {
     return Math.min(found, Number.MAX_VALUE);
   }
 
-  /** An estimate of the memory for local steps, moves and relations, which JavaScript can't measure. */
+  /**
+   * An estimate of the memory for local steps, moves (transition rules) and transition relations, which JavaScript
+   * can't measure.
+   */
   get objectBytes(): number {
     const { encoding, relations } = this.manager;
     const { moves, learnedCount, messageCount } = this.#learner;
@@ -153,8 +159,9 @@ export class StateSpace {
   }
 
   /**
-   * Finds all reachable states. With a constraint, only the moves that can't affect it are saturated. The others are
-   * taken one step at a time, and the constraint is evaluated after each step.
+   * Finds all reachable states. With a constraint, saturation, which applies steps until no new state appears, only
+   * gets the steps that can't affect the constraint. The others are taken one step at a time, and the constraint is
+   * evaluated after each step.
    */
   *explore(): Pausable<void> {
     const { constraint } = this;
@@ -173,7 +180,10 @@ export class StateSpace {
     }
   }
 
-  /** Evaluates the constraint on new states, and saturates those that satisfy it. Returns whether there were any. */
+  /**
+   * Evaluates the constraint on new states. Adds those that satisfy it to `reached`, with all states that they reach by
+   * steps that can't affect the constraint. Returns whether any state was added.
+   */
   *#admit(states: number, constraint: SetPredicate): Pausable<boolean> {
     const { diagrams } = this.manager;
     const { questionCount } = constraint;
@@ -227,8 +237,8 @@ export class StateSpace {
   }
 
   /**
-   * The deadlocked states of a set whose moves have been learned: those that can't make progress, even after repairs.
-   * Repairs are followed beyond the constraint. `Deadlocks` has the definition.
+   * The deadlocked states of a set, whose steps must have been computed: the states that can't make progress, even
+   * after repairs. Repairs are followed beyond the constraint. `Deadlocks` has the definition.
    */
   *#deadlocksIn(set: number): Pausable<number> {
     const { diagrams, relations, encoding } = this.manager;
@@ -253,8 +263,8 @@ export class StateSpace {
     const withAction = (isWanted: (action: Action) => boolean) =>
       this.moves.filter(({ action }) => isWanted(encoding.system.action(action)));
     const urgent = withAction(comesBeforeTick);
-    // If the urgent moves have no cycle, they always lead to a state that enables none of them. Only these few states
-    // then need a check.
+    // Urgent steps are those that must happen before the next tick. If they can't form a cycle, they always lead to a
+    // state that enables none of them. Only these few states then need a check.
     const ends =
       movesOnCycles(urgent).length > 0
         ? this.reached
@@ -266,13 +276,16 @@ export class StateSpace {
     return (yield* this.#trapped(due, urgent, this.checked)) !== none;
   }
 
-  /** The states of a set in which none of these moves is enabled. A tick that changes nothing doesn't count. */
+  /**
+   * The states of a set in which none of these moves (transition rules) is enabled. A tick that changes nothing doesn't
+   * count.
+   */
   *#disabling(set: number, moves: readonly SymbolicMove[]): Pausable<number> {
     const { diagrams, relations } = this.manager;
     const byOwner = groupedBy(moves, ({ owner }) => owner);
     let left = set;
-    // Filtering from the top level down leaves fewer nodes for each later pass. Ticks touch every level, so they come
-    // last.
+    // Filtering by the topmost diagram variables first leaves fewer nodes for each later pass. Ticks touch every
+    // process's variable, so they come last.
     const rank = ({ kind, level }: Variable) => (kind === 'environment' ? Infinity : level);
     for (const [{ kind }, own] of [...byOwner].sort(([one], [other]) => rank(one) - rank(other))) {
       left = diagrams.minus(
@@ -285,7 +298,7 @@ export class StateSpace {
   }
 
   /**
-   * The states of `set` from which no sequence of these moves leads out of `set`.
+   * The states of `set` from which no sequence of these moves (transition rules) leads out of `set`.
    *
    * @param all - A set that contains all successors of `set`.
    */

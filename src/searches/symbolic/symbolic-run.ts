@@ -43,17 +43,20 @@ const explicitMax = { states: 50_000, localSteps: 5_000, tableEntries: 30_000 };
 /** The plain search pauses after expanding this many states. */
 const explicitStatesPerSlice = 1000;
 
-/** A property is named in the result if its function has run this often, which takes about a second. */
+/** A property is reported as costly if the user's function has been called this often, which takes about a second. */
 const costlyRunsMin = 10_000;
 
-/** What the symbolic search has established with one choice of variables. */
+/** What the symbolic search has established with one choice of diagram variables. */
 interface Attempt {
   readonly space: StateSpace;
   readonly findings: Findings;
   readonly liveness: SetLiveness;
   /** The properties that are decided, each with its counterexample or witness if it has one. */
   readonly decided: Map<string, Trace | undefined>;
-  /** For each liveness property, the waiting behavior that the constraint cuts off, if there is one. */
+  /**
+   * For each liveness property, a behavior that is still waiting for the goal when the constraint cuts it off, if there
+   * is one.
+   */
   readonly cutOff: Map<string, CutOff>;
   readonly reasons: Map<string, string>;
   isExplored: boolean;
@@ -63,8 +66,8 @@ interface Attempt {
 /**
  * A check that begins with the plain search, and goes on with decision diagrams. It advances in slices.
  *
- * Saturation finds a shallow bug only after all states, and never if they are infinitely many. So the plain search
- * runs first. If it ends within a moment, its result is the answer: see {@link isExplicit}.
+ * The diagrams reveal even a shallow bug only after all states are found, and never if they are infinitely many. So the
+ * plain search runs first. If it ends within a moment, its result is the answer: see {@link isExplicit}.
  */
 export class SymbolicRun {
   readonly #explicit: SearchRun;
@@ -102,8 +105,8 @@ export class SymbolicRun {
   }
 
   /**
-   * The counts from which the work of the search is estimated, apart from local steps. They start at 0 again with a new
-   * encoding.
+   * The counts from which the work of the search is estimated, apart from local steps. They start at 0 again when the
+   * search restarts with other diagram variables.
    */
   get effort(): Readonly<Record<'lookups' | 'moves' | 'propertyRuns', number>> {
     const { space, findings } = this.#attempt ?? {};
@@ -141,7 +144,8 @@ export class SymbolicRun {
   }
 
   /**
-   * Gives the diagrams all memory that the rest of the check doesn't use, and throws `DiagramsFull` if they need more.
+   * Gives the diagrams all memory that the rest of the check doesn't use, and throws `DiagramsFull` if the diagrams
+   * already need more.
    */
   #limitMemory(): void {
     if (this.#attempt === undefined) return;
@@ -203,8 +207,8 @@ export class SymbolicRun {
   }
 
   /**
-   * Decides the properties with diagrams, and starts again whenever the encoding has to change. Returns whether it has
-   * stopped early at a violation.
+   * Decides the properties with diagrams, and starts again whenever the diagram variables have to change. Returns
+   * whether it has stopped early at a violation.
    */
   *#searchSymbolically(known: readonly PropertyResult[]): Pausable<boolean> {
     const { system } = this.#explicit;
@@ -291,8 +295,9 @@ export class SymbolicRun {
   }
 
   /**
-   * Works on a property until another search finds its trace. A goal that is a few steps away can take minutes on sets,
-   * because its function has to run for every combination of the values that it reads.
+   * Runs `task`, which decides a property, but stops if another search finds the property's trace first. A goal that is
+   * a few steps away can take minutes on sets, because the user's function has to run for every combination of the
+   * values that it reads.
    */
   *#untilAdopted<Result>(name: string, task: Pausable<Result>): Pausable<Result | undefined> {
     while (!this.#adopted.has(name)) {
@@ -338,11 +343,12 @@ export class SymbolicRun {
     const { diagrams } = space.manager;
     const { model, system, forms } = this.#explicit;
     const ending = this.#ending ?? 'interrupted';
-    // The limit on memory is lifted, so that the results so far can be reported with their coverage. That takes few
-    // nodes.
+    // The limit on memory is lifted, so that the results so far can be reported with their coverage. Coverage needs
+    // only a few more diagram nodes.
     diagrams.bytesMax = Infinity;
     const { error } = space;
-    // A trace is replayed, so it is valid anyway. A proof or an error is only valid if merging local states was.
+    // A trace is replayed, so it is valid in any case. A proof or an error is only valid if the local states that were
+    // merged really behave alike, so finish that comparison.
     const needsMerging = error !== undefined || [...decided.values()].includes(undefined);
     if (needsMerging && ending !== 'complete' && ending !== 'stopped') forms.finish(false);
     if (error !== undefined && !forms.isRefuted) throw error;

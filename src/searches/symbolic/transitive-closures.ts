@@ -4,9 +4,9 @@ import { NodeDraft } from './node-draft.ts';
 import { keyOffsets, type Relation, type Relations } from './relation.ts';
 
 /**
- * Computes forward and backward reachability inside a set of states, with moves that are already known. Like
- * `Saturation`, it closes each node from the bottom up. It pauses, but garbage must not be collected before it has
- * ended.
+ * Computes forward and backward reachability inside a set of states, with steps that are already known. Like
+ * `Saturation`, it works on the diagram from the bottom up, and completes each node before its parent. It pauses, but
+ * garbage must not be collected before it has ended.
  */
 export class Closures {
   readonly #diagrams: Diagrams;
@@ -39,7 +39,7 @@ export class Closures {
    * Backward reachability: the states of `within` that can reach `target` without leaving `within`. `target` must be a
    * subset of `within`.
    *
-   * @param roots - The moves, from `Relations.byLevel`.
+   * @param roots - The transition relations, from `Relations.byLevel`.
    */
   *reaching(
     within: number,
@@ -65,7 +65,8 @@ export class Closures {
     }
     for (let hasGrown = true; hasGrown;) {
       hasGrown = false;
-      // Going from the last edge to the first converges faster, because moves tend to lead to greater values.
+      // Going from the last edge to the first converges faster, because steps tend to lead to values that were found
+      // later, which have higher numbers.
       for (let at = end - 2; at >= start; at -= 2) {
         const value = edges[at]!;
         const most = edges[at + 1]!;
@@ -80,8 +81,8 @@ export class Closures {
   }
 
   /**
-   * Extends the draft's child for `value` by the tuples of `most` that have a step into the draft, and returns that
-   * set.
+   * One backward step for the edge with this `value` in the node that is being built (`draft`). Returns the edge's set
+   * so far, plus the tuples of `most` that have a step into `draft`.
    */
   #withSources(draft: NodeDraft, root: Relation, value: number, most: number): number {
     let found = draft.child(value);

@@ -5,19 +5,19 @@ import type { SymbolicMove, VariableOperator } from './move.ts';
 import type { Variable } from './variables.ts';
 
 /**
- * The graph of the values of one variable under some moves, ignoring all other variables. It has an edge for every real
- * step, and possibly more.
+ * The graph of how steps change the value of one diagram variable, ignoring all other variables. It has an edge for
+ * every real step, and possibly more.
  */
 export class ValueGraph {
   /**
-   * For each value, the values to which the variable's own moves lead. `#applied` holds the same for the operators of
-   * other moves.
+   * For each value, the values to which the variable's own steps lead, such as a process's timeouts. `#applied` holds
+   * the same for the side effects of other variables' steps, such as a message that is added to an inbox.
    */
   readonly #owned: number[][] = [];
   readonly #applied: number[][] = [];
   #count = 0;
 
-  /** Builds the graph of each variable that the moves change or read. */
+  /** Builds the graph of each diagram variable that the moves (transition rules) change or read. */
   static ofAll(moves: readonly SymbolicMove[]): ReadonlyMap<Variable, ValueGraph> {
     const graphs = new Map<Variable, ValueGraph>();
     const graphOf = (variable: Variable) => getOrMake(graphs, variable, () => new ValueGraph());
@@ -37,8 +37,8 @@ export class ValueGraph {
   }
 
   /**
-   * For each value, the fewest moves owned by this variable that lead to it from one of `starts`. Operators of other
-   * moves cost nothing.
+   * For each value, the fewest of the variable's own steps that lead to it from one of `starts`. Side effects of other
+   * variables' steps, such as a message that is added to an inbox, cost nothing.
    */
   distancesFrom(starts: readonly number[]): readonly number[] {
     const distances: number[] = [];
@@ -56,7 +56,7 @@ export class ValueGraph {
     return distances;
   }
 
-  /** For each value, the number of its strongly connected component. */
+  /** For each value of the variable, the id of its strongly connected component in this graph. */
   components(): Int32Array {
     const offsets = new Int32Array(this.#count + 1);
     const targets: number[] = [];
@@ -70,8 +70,8 @@ export class ValueGraph {
 }
 
 /**
- * Filters out the moves that can't lie on a cycle. A move can only do so if it lies on a cycle in the graph of each
- * variable that it changes.
+ * Filters out the moves (transition rules) that can't lie on a cycle of states. A move can only do so if it lies on a
+ * cycle in the graph of values of each diagram variable that it changes.
  */
 export function movesOnCycles(moves: readonly SymbolicMove[]): readonly SymbolicMove[] {
   const components = new Map(

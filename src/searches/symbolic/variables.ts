@@ -2,17 +2,23 @@ import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 
-/** A part of the state that is one level of the diagrams. */
+/**
+ * A variable of the decision diagrams: a part of the state, such as one process or one channel. The nodes for one
+ * variable form one *level* of a diagram.
+ */
 export interface Variable {
   /** The position of the variable in the diagrams, counting from 0 at the top. */
   readonly level: number;
   /** A `queue` is a fifo channel. A `bag` holds the messages from one sender in an inbox. */
   readonly kind: 'process' | 'environment' | 'monitor' | 'queue' | 'bag';
-  /** The slot of the compiled system that holds this variable. A bag lies in the slot of its receiver. */
+  /**
+   * The index in the system's state array at which this variable is stored. The messages from one sender (a `bag`) are
+   * stored with their receiver.
+   */
   readonly slot: number;
   /**
-   * For a queue or a bag, the index of the sending process, with the receiver's in `to`. Both are -1 for other
-   * variables.
+   * For a variable that holds messages (a `queue` or a `bag`), the index of the sending process. `to` is that of the
+   * receiver. Both are -1 for other variables.
    */
   readonly from: number;
   readonly to: number;
@@ -27,7 +33,8 @@ export type Reorder = <Item>(variables: readonly Item[]) => readonly Item[];
  * Chooses the variables of the diagrams and their order, from the top. Channels get variables according to the messages
  * that have been sent so far.
  *
- * @param isSplit - Whether inboxes are split into bags. Otherwise, they stay in the variables of their processes.
+ * @param isSplit - Whether each inbox gets one variable per sender. Otherwise, they stay in the variables of their
+ *   processes.
  * @throws FaultlineError `FL403` if there are too many variables.
  */
 export function variablesOf(
@@ -51,18 +58,27 @@ export function variablesOf(
 }
 
 /**
- * The most levels that a diagram may have. Its operations recurse once for each level, and Node's call stack has room
- * for about this many.
+ * The most variables that a diagram may have. Its operations recurse once for each variable, and Node's call stack has
+ * room for about this many.
  */
 const levelsMax = 1000;
 
-/** A group with at least this many processes is large. Its members are only hubs if they have many peers. */
+/**
+ * The processes of all but the largest roles, such as a coordinator, count as *hubs*, which go to one end of the order
+ * of variables. In a role with at least this many processes, only those that talk to many others count as hubs.
+ */
 const largeGroupMin = 4;
 
-/** A process has few peers if the model has at least this many processes for each of them. */
+/**
+ * A process counts as talking to few others if the model has at least this many processes for each one that it talks
+ * to.
+ */
 const processesPerPeerMin = 4;
 
-/** A process is untypical of its role if it has over this many times the median number of peers. */
+/**
+ * A process is untypical of its role if it talks to over this many times as many processes as the median process of the
+ * role.
+ */
 const outlierFactor = 2;
 
 /** The error for a model whose diagrams are too deep for the call stack. */
@@ -75,8 +91,9 @@ export function tooManyVariables(processCount: number, pairCount: number): Fault
 }
 
 /**
- * The pairs of a sender and a receiver that probably communicate. A missing pair makes the search start again. So if at
- * least half of the pairs of two roles have communicated, all of them are included.
+ * The pairs of a sender and a receiver that probably communicate. Each pair gets a diagram variable, and a missing one
+ * makes the search start again. So if at least half of the pairs of two roles have communicated, all of them are
+ * included.
  */
 function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [number, number])[] {
   const { processes } = model;
@@ -99,9 +116,9 @@ function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [n
 
 /**
  * Orders the variables. Diagrams stay small if variables that depend on each other are close. So both channels between
- * two processes lie next to the one from the larger group, such as a participant. The hubs that these processes talk
- * to, such as a coordinator, lie at the top or the bottom. Among the other processes, those that talk to each other are
- * neighbors.
+ * two processes lie next to the process whose role has more processes, such as a participant. The *hubs* that these
+ * processes talk to, such as a coordinator, lie at the top or the bottom. Among the other processes, those that talk to
+ * each other are neighbors.
  */
 function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Unordered[] {
   const { processes, monitors, protocol } = slots.model;
@@ -109,15 +126,17 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
   const peers = peersOf(slots);
   const sizes = groupSizes(slots, peers);
   const homeOf = ({ from, to }: Unordered) => (sizes[to]! > sizes[from]! ? to : from);
-  // A process in a large group with few peers isn't a hub, such as one of many primaries with its own backups.
+  // A process of a large role that talks to few others isn't a hub like a coordinator. An example is one of many
+  // primaries, each with its own backups.
   const isLocal = (process: number) =>
     sizes[process]! >= largeGroupMin &&
     processesPerPeerMin * peers[process]!.size <= processes.length;
   const isHub = (process: number) => sizes[process]! < Math.max(...sizes) && !isLocal(process);
-  // Measured: Paxos makes 13 times fewer nodes with its monitors and hubs on top, and Redlock takes over 5 times
-  // longer.
+  // Measured: with monitors and hubs (such as coordinators) at the top of the diagram, Paxos makes 13 times fewer
+  // nodes, but Redlock takes over 5 times longer.
   const isObserved = monitors.length > 0 && protocol.constraint === undefined;
-  // A hub that collects votes has exponentially many values. At the bottom, each union would copy them.
+  // The variable of a coordinator that collects votes has exponentially many values. At the bottom of the diagram, each
+  // union would copy them.
   const areHubsOnTop = isObserved || [...processes.keys()].filter(isHub).length === 1;
   const withChannels = (process: number) => {
     const own = channels
@@ -150,8 +169,8 @@ function peersOf({ processes, messageTable }: StateSlots): Peers {
 }
 
 /**
- * Orders processes by a depth-first search along their messages, so that peers become neighbors. A chain, a ring or a
- * complete graph keeps its order.
+ * Orders processes by a depth-first search along their messages, so that processes that talk to each other become
+ * neighbors. A chain, a ring or a complete graph keeps its order.
  */
 function withNeighbors(processes: readonly number[], peers: Peers): readonly number[] {
   const left = new Set(processes);
@@ -163,8 +182,8 @@ function withNeighbors(processes: readonly number[], peers: Peers): readonly num
 }
 
 /**
- * For each process, the size of its group, which is usually its role. A process with far more peers than is typical for
- * its role, such as a backup coordinator, forms a group of one.
+ * For each process, the number of processes like it, which is usually the size of its role. A process that talks to far
+ * more processes than is typical for its role, such as a backup coordinator, gets 1.
  */
 function groupSizes({ model: { processes } }: StateSlots, peers: Peers): readonly number[] {
   return processes.map(({ role }, index) => {

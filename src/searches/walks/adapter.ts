@@ -26,14 +26,16 @@ import { WalkedModel } from './walked-model.ts';
 /** The work of one step, for each process of the model. See `workOf` for the unit. */
 const stepWorkPerProcess = 3;
 /**
- * A series of walks ends after this many steps or bytes. Each series has its own tables, so that memory stays bounded.
+ * Walks are taken in series that share one compiled system. A series ends after this many steps or bytes, and its
+ * cached local steps are dropped, so that memory stays bounded.
  */
 const seriesMax = { steps: 200_000, bytes: 2 ** 24 };
 /**
- * A series of a timed model may use this many times the memory, because a long walk has new local states at each tick.
+ * In a timed model, a series of walks may use this many times `seriesMax.bytes`, because a long walk has new local
+ * states at each tick.
  */
 const timedBytesFactor = 4;
-/** The work of large data is measured once in this many steps. */
+/** Large contexts make steps slower. That extra work is measured once in this many steps. */
 const stepsPerDataCharge = 16;
 /** The maximum number of states on a walk. Each series of walks takes the next of these depths. */
 const depths = [100, 100, 1000];

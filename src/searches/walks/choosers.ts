@@ -11,7 +11,7 @@ import type { Enabled } from '../../traces/simulation/stepper.ts';
  */
 export type Chooser<Step> = (enabled: readonly Step[]) => number | undefined;
 
-/** How a walk chooses steps: uniformly, or like an adversary. */
+/** How a walk chooses steps: uniformly, or like an adversary that prefers faults and rarely visited states. */
 export type WalkStrategy = 'random' | 'adversarial';
 
 /** How a walk chooses steps, and its source of randomness. */

@@ -40,17 +40,17 @@ export interface RunChoice {
 /**
  * Runs a protocol according to a list of choices.
  *
- * A choice takes the first enabled action in its order. An odd order groups actions of one kind, such as delivering
- * votes from any sender, so that all participants do the same. The relative order of two actions depends on nothing
- * else. Therefore, after some choices are removed, the others still take the same actions if possible, which makes
- * violating runs shrink.
+ * A choice takes the first enabled action in its order. An order with an odd number groups actions of one kind, such as
+ * delivering votes from any sender, so that all participants do the same. The relative order of two actions depends on
+ * nothing else. Therefore, after some choices are removed, the others still take the same actions if possible, which
+ * makes violating runs shrink.
  *
- * `Swarm` finds most bugs in fewer runs, but doesn't replace this order: it needs about ten times as many runs for
- * some, such as the mutation `gives-up-before-logged` of the microservices.
+ * `Swarm` finds most bugs in fewer runs, but doesn't replace this method: it needs about ten times as many runs for
+ * some bugs, such as the mutation `gives-up-before-logged` of the microservices.
  *
- * Cost: one expansion per step. All runs share their tables.
- * Source: Thaler & Ravishankar, "Using Name-Based Mappings to Increase Hit Rates", IEEE/ACM Transactions
- * on Networking 6(1), 1998: highest random weight.
+ * Cost: one expansion per step. All runs share their cached local steps.
+ * Source: Thaler & Ravishankar, "Using Name-Based Mappings to Increase Hit Rates", IEEE/ACM Transactions on Networking
+ * 6(1), 1998: highest random weight.
  */
 export class ChosenRuns {
   readonly model: Model;
@@ -98,7 +98,7 @@ export class ChosenRuns {
     return this.walk((actions) => (isOver() ? undefined : pick(actions)));
   }
 
-  /** The transition system, whose actions `walk` offers by number. */
+  /** The compiled system. `walk` passes the ids of its actions to the function that chooses a step. */
   get system(): System {
     return this.#walked.system;
   }
@@ -115,7 +115,10 @@ export class ChosenRuns {
     return wanted;
   }
 
-  /** The positions of the actions that `walk` offers, in an order that doesn't depend on earlier runs. */
+  /**
+   * Sorts the indices of `actions` by a hash of each action. Unlike the order in which `walk` lists actions, this order
+   * doesn't depend on earlier runs.
+   */
   rank(actions: readonly number[]): readonly number[] {
     const labels = actions.map((action) => (action === -1 ? 0 : this.#about(action).label));
     return [...actions.keys()].sort((one, other) => labels[one]! - labels[other]!);

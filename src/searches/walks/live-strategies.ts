@@ -23,7 +23,7 @@ export interface StepOffer {
    * process.
    */
   readonly channel: number;
-  /** For a message: its sender. `sentIn` is the number of the step that sent it. */
+  /** For a message: its sender. `sentIn` is the position in the run of the step that sent the message. */
   readonly from?: ProcessId;
   readonly sentIn?: number;
   /** For a timer: the time until it is due. */
@@ -42,13 +42,14 @@ export interface ChosenMove<Own extends StepOffer = StepOffer> {
   readonly kind: OfferKind;
   readonly offer: Own;
   /**
-   * For a tick or a drift, the milliseconds. For a timer, 1 if all clocks advance to its deadline. The run itself
-   * chooses other amounts: the number of a stimulus, and the order of a list in a message.
+   * For a tick or a drift, the milliseconds. For a timer, 1 if all clocks advance to its deadline. Strategies don't set
+   * the other uses of this field, which the run chooses itself: which stimulus to take, and the order of a list in a
+   * message.
    */
   readonly amount?: number;
   /**
-   * If given, the process crashes in the middle of this step, where the model allows that. The number selects the
-   * point.
+   * If given, the process crashes in the middle of this step, where the model allows that. The number selects the point
+   * in the step at which it crashes.
    */
   readonly cut?: number | undefined;
 }
@@ -69,8 +70,8 @@ export interface StrategyRules {
  * Chooses the next step. Undefined ends the run.
  *
  * @param stepCount - The number of steps so far.
- * @param achiever - The process that took the last step, if that step was a milestone: the process has observed
- * something, or has received a message that made it write to several processes.
+ * @param achiever - The process that took the last step, if that step was a milestone: the process has emitted an
+ *   observation, or has received a message that made it send to several processes.
  */
 export type Strategy = (
   offers: Offers,
@@ -79,7 +80,7 @@ export type Strategy = (
 ) => ChosenMove | undefined;
 
 /**
- * Draws a strategy for one run of live processes, because none finds every bug soonest.
+ * Draws a strategy for one run of real code, because no single strategy finds every bug soonest.
  *
  * Unlike `Swarm`, these strategies don't look at the result of a step before they choose it. Ordinary code can try a
  * step only by repeating the whole run, which is about 40 times slower.
@@ -149,8 +150,8 @@ function byWeights(random: RandomChoices, weights = usualWeights): Strategy {
 }
 
 /**
- * A strategy in which stimuli come at once, calls are slow, and timers and faults are rare. So requests overlap inside
- * the processes.
+ * A strategy in which stimuli come at once, asynchronous calls take long to complete, and timers and faults are rare.
+ * So requests overlap inside the processes.
  */
 function underLoad(random: RandomChoices): Strategy {
   const deliver = 1000;
@@ -188,7 +189,8 @@ function byPriorities(random: RandomChoices): Strategy {
       lowest -= 1;
       priorities[key] = lowest;
     } else if (kind !== 'deliver') {
-      // Timers and stimuli never run out, so always demote them, or they would starve everything else.
+      // Unlike messages, timers and stimuli never run out. Lower their priority after each use, or they would starve
+      // everything else.
       priorities[key] = lowest - random.fraction();
     }
     const own = offers.list(kind).filter((offer) => offer.channel === channel);
@@ -199,7 +201,8 @@ function byPriorities(random: RandomChoices): Strategy {
 const messageWeights = { from: 1, to: 1, avoided: { below: 0.15, weight: 0.05 } };
 
 /**
- * A strategy whose weights differ from run to run by orders of magnitude, and change during the run in {@link Phases}.
+ * A strategy whose weights for the kinds of steps differ from run to run by orders of magnitude. They also change
+ * during the run, which has calm periods and periods with slow messages: see {@link Phases}.
  */
 function inPhases(random: RandomChoices): Strategy {
   const phases = new Phases(Math.floor(random.fraction() * 2 ** 31));
@@ -224,20 +227,29 @@ function inPhases(random: RandomChoices): Strategy {
   };
 }
 
-/** The fixed choices of {@link inRounds}. */
+/**
+ * The settings of {@link inRounds}, which divides a run into *rounds*. In each, one process gets a timeout, and only a
+ * random group of processes exchanges messages.
+ */
 const roundRules = {
-  /** The chance that a round begins with a step of a random kind, which is often a fault, instead of with repairs. */
+  /**
+   * The chance that `inRounds` takes a step of a random kind, often a fault, before it picks the next group of
+   * processes that may communicate. Otherwise, it heals a partition and resumes a paused process.
+   */
   randomStepChance: 0.2,
-  /** The most steps of a round that doesn't end early. */
+  /** The most steps for which `inRounds` lets one group of processes communicate, before it picks the next group. */
   stepsMax: 40,
-  /** After this many rounds in a row without a possible step, the next step is chosen by weights. */
+  /**
+   * If `inRounds` has picked this many groups of processes in a row without finding a possible step, it chooses the
+   * next step by the usual weights.
+   */
   emptyRoundsMax: 5,
 };
 
 /**
- * A strategy in which, in each round, one process gets a timer or a stimulus, and only the members of a random group
- * hear each other. The round ends when the group is quiet, or early. Faults come between rounds. This builds long
- * histories with changing quorums.
+ * A strategy that divides a run into *rounds*. In each, one process gets a timeout or a stimulus, and only the members
+ * of a random group receive each other's messages. The round ends when the group has no messages left, or at a random
+ * earlier step. Faults come between rounds. This builds long histories with changing quorums.
  */
 function inRounds(random: RandomChoices): Strategy {
   const { processes, faultWeight } = random.rules;
@@ -288,20 +300,29 @@ function inRounds(random: RandomChoices): Strategy {
   };
 }
 
-/** The fixed choices of {@link atMilestones}. */
+/**
+ * The settings of {@link atMilestones}, which isolates one process at a time, often right after it has achieved
+ * something, such as becoming leader.
+ */
 const milestoneRules = {
-  /** The chance that the process that was cut off before acts next, with its old data. */
+  /**
+   * When another process is isolated, the chance that the previously isolated one gets the next timeout, and so acts on
+   * its outdated data.
+   */
   comebackChance: 0.8,
-  /** Stimuli for a process that has just been cut off are only added while fewer steps than this are planned. */
+  /** A process that has just been isolated gets further stimuli only while fewer than this many steps are queued. */
   plannedMax: 3,
-  /** When all is quiet, the chance of each of these: the actor is cut off, is replaced, or gets a stimulus. */
+  /**
+   * When no message can be delivered, one chosen process gets a timeout. Before that, each of these happens with this
+   * chance: that process is isolated, another process is chosen, or the chosen process gets a stimulus.
+   */
   changeChance: 0.1,
 };
 
 /**
- * A strategy in which one process at a time is cut off, and the others work undisturbed. A process that reaches a
- * milestone, such as a new leader, is often the next to be cut off, before it can tell the others. Its messages stay in
- * flight.
+ * A strategy in which one process at a time is isolated from the network, and the others work undisturbed. A process
+ * that reaches a milestone, such as becoming leader, is often the next to be isolated, before it can tell the others.
+ * Its messages stay in flight.
  */
 function atMilestones(random: RandomChoices): Strategy {
   const { processes, faultWeight } = random.rules;
@@ -340,8 +361,8 @@ function atMilestones(random: RandomChoices): Strategy {
 }
 
 /**
- * A strategy in which messages are prompt and timers punctual. Faults are spread over the run, and some outlast many
- * timeouts.
+ * A strategy in which messages are delivered at once and timers fire on time. Faults are spread over the run, and some
+ * last for many timeouts.
  */
 function withOutages(random: RandomChoices): Strategy {
   const { stepsMax } = random.rules;
@@ -425,7 +446,9 @@ class RandomChoices {
     return { kind, offer, amount, cut: isCut ? Math.floor(1000 * this.fraction()) : undefined };
   }
 
-  /** Takes entries from the front of a plan until one of them is a possible step, and returns that step. */
+  /**
+   * Removes entries from the front of the queue `planned` until one of them is a possible step, and returns that step.
+   */
   moveAsPlanned(offers: Offers, planned: PlannedStep[]): ChosenMove | undefined {
     const [kind, process] = planned.shift() ?? [];
     if (kind === undefined) return undefined;

@@ -1,13 +1,16 @@
 /**
- * Changes the weights of steps in the course of a random run, so that the run has calm periods, slow links and network
- * splits.
+ * Changes the weights of steps in the course of a random run, so that the run has periods without timeouts and faults,
+ * periods with slow messages, and network splits.
  */
 import { isFault, type Action } from '../../engine/system/action.ts';
 import type { RunStep } from './step-enumerator.ts';
 import { hashAction } from './weights.ts';
 import { drawFraction, hashText, mixBits } from '../../base/random.ts';
 
-/** Changes the weights of steps in the course of a run. Only steps that change the state are weighed. */
+/**
+ * Changes the weights (relative probabilities) of steps in the course of a run. Only steps that change the state are
+ * weighed.
+ */
 export interface Pace {
   /**
    * The chance that the run next takes a step that changes nothing, such as delivering a late message, if there is one.
@@ -16,32 +19,47 @@ export interface Pace {
   /** The present weight of a step, given the weight that its type has in this run. */
   weigh(step: RunStep, weight: number): number;
   /**
-   * Begins the next round if the chosen step isn't allowed in the current one. Returns true if so, since the weights
-   * have then changed.
+   * Called before a chosen step is taken. If the current part of the run doesn't allow that step, such as a message
+   * across a network split, this begins the next part and returns true. The caller must then choose again, since the
+   * weights have changed.
    */
   moveOnBefore(step: RunStep): boolean;
   /** Notes a step that is taken, whether or not it changes the state. */
   note(step: RunStep): void;
 }
 
-/** The weight of a message between the two sides of a slow link, relative to others. */
+/**
+ * For parts of a run, the processes form two groups, and messages between the groups are slow. This is the weight of
+ * delivering such a message, relative to other messages.
+ */
 const slowWeight = 0.002;
-/** The factor for the weights of timers in a calm phase. The factor for faults is its square. */
+/**
+ * In the *calm* parts of a run, timeouts and faults hardly occur. There, this factor multiplies the weights of timers,
+ * and its square those of faults.
+ */
 const calmWeight = 0.002;
 
-/** The chance that a process is on the far side of a phase's slow link. */
+/**
+ * For parts of a run, the processes form two groups, and messages between the groups are slow. This is the chance that
+ * a process is put into the second group.
+ */
 const farSideChance = 0.35;
-/** The chances that the first phase is calm, that a later one is, and that a phase that isn't calm has a slow link. */
+/**
+ * A run is divided into periods, some of them *calm*: almost free of timeouts and faults. These are the chances that
+ * the first period is calm, that a later one is, and that a period that isn't calm has slow messages between two groups
+ * of processes.
+ */
 const phaseChances = { firstCalm: 0.8, laterCalm: 0.4, slowLink: 0.7 };
 /**
- * The longest phase of a run has between `base` and `base * spread` steps. Each phase has `fixedShare` of that length,
- * plus a random part of `randomShare`.
+ * The lengths of the periods (phases) for which a run keeps the same weights. Each run draws a maximum between `base`
+ * and `base * spread` steps. Each period has `fixedShare` of that maximum, plus a random part of `randomShare`.
  */
 const phaseLength = { base: 15, spread: 5, fixedShare: 0.3, randomShare: 0.7 };
 
 /**
- * Divides a run into phases of random lengths. In a calm phase, timers fire and faults occur only if nothing else can
- * happen. In other phases, anything can happen at any time, and messages between two groups of processes may be slow.
+ * Divides a run into periods of random lengths, called *phases*. In a *calm* phase, timers fire and faults occur almost
+ * only if nothing else can happen. In other phases, anything can happen at any time, and messages between two groups of
+ * processes may be slow.
  */
 export class Phases implements Pace {
   readonly idleShare = 0.3;
@@ -99,35 +117,50 @@ export class Phases implements Pace {
 /** Consecutive steps of a run that are chosen in the same way. */
 interface Phase {
   readonly seed: number;
-  /** The phase ends when the run has this many steps. */
+  /** This period of the run ends when the whole run has this many steps. */
   readonly end: number;
   readonly isCalm: boolean;
   readonly hasSlowLink: boolean;
 }
 
 /**
- * Multiplies the weight of a step that should wait for a later round. Such a step is taken only if no round allows
- * another step.
+ * Multiplies the weight of a step that `SplitRounds` wants to postpone, such as a message across the current network
+ * split. The factor isn't 0, so that the run can still take the step if nothing else is possible.
  */
 const waitingWeight = 1e-9;
-/** A round ends after this many steps, even if its processes never come to rest. */
+/**
+ * `SplitRounds` switches between a split and a whole network after at most this many steps, even if the processes are
+ * still busy.
+ */
 const roundStepsMax = 120;
 
-/** The chances, per round, of the choices that vary the pattern of `SplitRounds`. */
+/**
+ * `SplitRounds` divides a run into rounds, in which the network is split and whole by turns. These chances are drawn
+ * anew for each round.
+ */
 const roundChances = {
-  /** In a whole network, the timer fires before the held-back messages arrive, with `earlyTimerWeight`. */
+  /**
+   * The chance that, once a network split has ended, a timeout gets `earlyTimerWeight`, so that it likely fires before
+   * the delayed messages arrive.
+   */
   earlyTimer: 0.3,
-  /** The round may have faults. */
+  /** The chance that faults may occur before the network next splits or heals. */
   faults: 0.2,
-  /** Only the outsider's timer may fire in a whole network, and only the other side's in a split one. */
+  /**
+   * The chance that timeouts which change a process's state alternate between the sides. While the network is split,
+   * only the processes that aren't cut off get one. While it is whole, only the process that every split cuts off does.
+   */
   alternatingTimers: 0.9,
-  /** A process is cut off together with the outsider. */
+  /**
+   * Every network split of a run cuts off the same process. This is the chance, for each other process, that it is cut
+   * off together with that one.
+   */
   joinsOutsider: 0.25,
 };
 const earlyTimerWeight = 30;
 /**
- * The most stimuli of one type for a process in a round. The cut-off side gets more: its work has to be undone or
- * merged.
+ * The most stimuli of one type that a process gets during one network split. The cut-off side gets more, because its
+ * work later has to be undone or merged.
  */
 const stimuliPerRoundMax = { cutOff: 4, others: 2 };
 
@@ -138,11 +171,13 @@ const stimuliPerRoundMax = { cutOff: 4, others: 2 };
  * up all terms. A round instead allows only a few timeouts and stimuli, and lets their effects settle. So a run gets
  * through many different histories:
  *
- * - One timer may change the state of a process. Timers that only send again fire once, and each message arrives once.
+ * - One timer may change the state of a process. Timers that only send again fire once, and each message arrives once
+ *   per round.
  * - A split cuts off the first process that acted, with a few others. Stimuli arrive only then, so the two sides
  *   diverge.
  * - That process is the *outsider*. Usually, its timer fires in a whole network, and a timer of the other side in a
- *   split one. So the outsider returns again and again with its old data, before or after it has caught up.
+ *   split one. So the outsider returns again and again with its old data, before or after it has caught up with the
+ *   others.
  * - Few rounds have faults.
  * - A run opens calmly: stimuli also arrive before the first timeout, which comes last. So a protocol can succeed at
  *   once.
@@ -151,7 +186,8 @@ const stimuliPerRoundMax = { cutOff: 4, others: 2 };
  *
  * - Rounds alternate between a whole and a split network, and the first one is whole.
  * - A split only changes weights. No message is lost and no step is disabled, so every run is a behavior of the model.
- * - Every round ends: when the best remaining step has to wait, or after `roundStepsMax` steps that change the state.
+ * - Every round ends: when the step that the run would choose next isn't allowed in this round, or after
+ *   `roundStepsMax` steps that change the state.
  * - The counts of a round start at zero, and its seed depends only on the seed of the round before.
  * - The outsider is chosen once, and stays the same for the rest of the run.
  */
@@ -160,10 +196,13 @@ export class SplitRounds implements Pace {
   readonly #faultWeight: number;
   #round: Round;
   #isFirstRound = true;
-  /** The process that splits cut off: the first one with a timeout or a stimulus. */
+  /** The process that every network split of this run cuts off: the first one that had a timeout or a stimulus. */
   #outsider: string | undefined;
 
-  /** @param faultWeight - A factor for the share of rounds with faults. */
+  /**
+   * @param faultWeight - Multiplies the chance that faults are allowed in a round, a stretch with a split or a whole
+   *   network.
+   */
   constructor(seed: number, faultWeight: number) {
     this.#faultWeight = faultWeight;
     this.#round = beginRound(seed, false);
@@ -173,7 +212,7 @@ export class SplitRounds implements Pace {
     if (this.#mustWait(step)) return weight * waitingWeight;
     const { seed, isSplit } = this.#round;
     if (this.#isOpening() && isOfTime(step.action)) return weight * calmWeight ** 2;
-    // This timer overtakes the messages that the last split has held back.
+    // Make this timeout likely to fire before the messages arrive that the last network split has held back.
     if (isDecisive(step) && !isSplit && drawFraction(seed, 1) < roundChances.earlyTimer)
       return earlyTimerWeight;
     return step.action.kind === 'deliver' ? 1 : weight;
@@ -237,12 +276,13 @@ export class SplitRounds implements Pace {
 }
 
 /**
- * A stretch of a run in which the network stays split or whole, and each group of steps may only be taken a few times.
+ * A stretch of a run in which the network stays split or whole, and each type of timeout, stimulus or fault may only
+ * occur a few times.
  */
 interface Round {
   readonly seed: number;
   readonly isSplit: boolean;
-  /** How many steps of each group this round has taken, by the key from `quotaKeyOf`. */
+  /** How many steps of each type were taken since the network last split or healed, by the key from `quotaKeyOf`. */
   readonly counts: Map<number, number>;
   stepCount: number;
 }
@@ -251,10 +291,16 @@ function beginRound(seedBefore: number, isSplit: boolean): Round {
   return { seed: mixBits(seedBefore + 1), isSplit, counts: new Map(), stepCount: 0 };
 }
 
-/** The key under which a round counts all timeouts that change a process's state, so that only one of them fires. */
+/**
+ * The key in `Round.counts` that all timeouts share if they change a process's state. So only one of them fires until
+ * the network next splits or heals.
+ */
 const timerQuotaKey = 0;
 
-/** A key that is equal for the steps that a round counts together, to limit how many of them it takes. */
+/**
+ * The key in `Round.counts` under which a step is counted. Steps with the same key share a limit on how often they may
+ * occur until the network next splits or heals.
+ */
 function quotaKeyOf(step: RunStep): number {
   if (isDecisive(step)) return timerQuotaKey;
   if (isFault(step.action)) return hashAction.eventInRole(step);

@@ -33,7 +33,7 @@ export interface WalkPlan {
   readonly guided: 'all' | 'half' | 'none';
 }
 
-/** What random walks are given. */
+/** The inputs of a series of random walks: the system, the checks to run, and how to choose steps. */
 export interface RandomWalkOptions {
   readonly system: SteppedSystem;
   readonly checks: readonly WalkCheck[];
@@ -44,7 +44,10 @@ export interface RandomWalkOptions {
   readonly weightOf?: (action: number) => number;
   /** For a timed model: lets walks go on beyond `plan.depth` until long timeouts can fire, and weighs their steps. */
   readonly pace?: TimedPace | undefined;
-  /** Replaces the random choice. The function gets the numbers of the actions, and -1 for each initial state. */
+  /**
+   * Replaces the random choice. The function gets the ids of the enabled actions. To choose the initial state, it gets
+   * a -1 for each one.
+   */
   readonly pick?: Chooser<number>;
   /** Whether all walks should stop after this finding. */
   readonly stopAfter?: (finding: WalkFinding) => boolean;
@@ -82,14 +85,14 @@ export class RandomWalk {
   readonly #behaviors: readonly {
     readonly index: number;
     readonly check: BehaviorCheck;
-    /** The result of `labelOf` for each state of the walk's graph. */
+    /** For each distinct state of the current walk, which propositions of this liveness property are true, as bits. */
     labels: number[];
     judged: number;
   }[];
   #path: Int32Array[] = [];
   #pathActions: number[] = [];
   #graph = new WalkGraph();
-  /** How often each action was taken, by number. */
+  /** How often each action was taken, by the action's id. */
   readonly #taken: number[] = [];
   #weights = new Float64Array(64);
   #walks = 0;
@@ -127,12 +130,14 @@ export class RandomWalk {
     return this.#taken.reduce((sum, times, action) => sum + (isWanted(action) ? times : 0), 0);
   }
 
-  /** The numbers of the actions that were taken. */
+  /** The ids of the actions that some walk has taken. */
   takenActions(): readonly number[] {
     return this.#taken.flatMap((_, action) => action);
   }
 
-  /** The number of walks that have shown a fair behavior to the check with this index. */
+  /**
+   * How many walks contained a fair infinite behavior, and so have really tested the liveness check with this index.
+   */
   judgedFor(check: number): number {
     return this.#behaviors.find(({ index }) => index === check)?.judged ?? 0;
   }
@@ -207,7 +212,10 @@ export class RandomWalk {
     return isDeadlocked;
   }
 
-  /** Ends the walk, and checks the infinite behaviors that it shows. */
+  /**
+   * Ends the walk, and checks the liveness properties on the infinite behaviors that can be built from its states and
+   * steps.
+   */
   #end(): void {
     for (const behavior of this.#behaviors) {
       const { index, check, labels } = behavior;

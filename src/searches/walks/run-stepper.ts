@@ -1,4 +1,7 @@
-/** The stepper of all random runs over a compiled system: walks, the climb and the runs of conformance tests. */
+/**
+ * Lists and checks the steps of all random runs over a compiled system: walks, the climb and the runs of conformance
+ * tests.
+ */
 import { Checker, type StateTest } from '../../engine/explore/checks.ts';
 import {
   expandSlots,
@@ -21,13 +24,16 @@ export type SteppedSystem = TransitionSystem & Pick<System, 'action' | 'stutterN
  */
 export class RunStepper {
   /**
-   * The states after the steps, packed. They stay valid until the next expansion, or until the system changes its
-   * layout.
+   * The successors of the state that was expanded last, packed into bits. They stay valid until the next expansion, or
+   * until the system changes how it packs states.
    */
   readonly successors = new Successors();
   readonly #system: SteppedSystem;
   readonly #checker: Checker;
-  /** The state that was expanded last, as slots and packed. Both are empty after `begin`. */
+  /**
+   * The state that was expanded last, as an array of values (`#slots`) and packed into bits (`#words`). Both are empty
+   * after `begin`.
+   */
   #slots: Int32Array = noState;
   #words: Int32Array = noState;
 

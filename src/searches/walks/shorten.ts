@@ -126,7 +126,8 @@ export function* shortenInSlices(
     ? yield* withoutRepeats(yield* withoutTypes(whole, counted, work), counted, work)
     : whole;
   const loopless = yield* withoutLoops(lean, counted, work);
-  // A long wait needs its ticks, but few of the steps between them.
+  // A trace that waits for a long timeout needs its ticks, but few of the steps between them. So try to remove only the
+  // other steps first.
   const waits = loopless.actions.filter(isTick).length >= longWaitTicks;
   if (waits) work.stepsLeft = Math.min(work.stepsLeft, stepsWhileWaitingMax);
   const quiet = waits ? yield* withoutUnneeded(loopless, counted, work, isTick) : loopless;
@@ -169,7 +170,8 @@ export function* shortenRounds(
   property: string,
   onSteps: (count: number) => void,
 ): Pausable<Trace> {
-  // Each attempt would need a search of its own or would take seconds, or the trace mostly counts up to some number.
+  // Don't shorten if each attempt would need its own search for a goal, or would take seconds, or if the trace is so
+  // long that it mostly counts up to some number.
   if (
     hasTrait(trace.model.properties[property], 'needsGoalSearch') ||
     trace.steps.length > repetitiveRun.lengthMax ||
@@ -187,8 +189,8 @@ export function* shortenRounds(
 /** The steps that all attempts to shorten one trace may take together: about 10 seconds. */
 const stepsTakenMax = 2_000_000;
 /**
- * The limit that replaces `stepsTakenMax` for a trace with a long wait. Once its loops are gone, most of its other
- * steps are polls that have to happen.
+ * The limit that replaces `stepsTakenMax` for a trace that waits many ticks for a timeout. Once its loops are gone,
+ * most of its other steps are polls that have to happen.
  */
 const stepsWhileWaitingMax = 1_000_000;
 /**
@@ -197,7 +199,10 @@ const stepsWhileWaitingMax = 1_000_000;
 const repetitiveRun = { lengthMax: 20_000, stepsTakenMax: 800_000 };
 /** In `shortenRounds`, each newly computed local step and table entry counts as this many replayed steps. */
 const stepsPerNew = { localStep: 100, tableEntry: 30 };
-/** `withoutTypes` tries to remove a type of action from these leading shares of the run, in this order. */
+/**
+ * `withoutTypes` tries to remove all actions of one type from the whole run, then from its first 90%, then from its
+ * first half.
+ */
 const leadingShares = [1, 0.9, 0.5];
 
 /** How much effort is left for shortening one trace. */
@@ -302,10 +307,11 @@ function* withoutUnneeded(
     const before = best;
     for (const { start, end } of partsToRemove(() => best.actions.length, size)) {
       if (work.stepsLeft <= 0) return best;
-      // Listing the rest of a long run takes a millisecond, even if no attempt follows.
+      // Copying the remaining actions of a long run takes a millisecond, so allow a pause even if no attempt follows.
       if (best.actions.length > longRunSteps) yield 'in slice';
       const rest = best.actions.filter((one, at) => at < start || at >= end || isKept(one));
-      // In a row of equal actions, it makes no difference which ones are removed.
+      // Skip a candidate that equals the previous one: in a row of equal actions, it makes no difference which are
+      // removed.
       if (rest.length === best.actions.length || areSame(rest, tried)) continue;
       tried = rest;
       yield;
@@ -432,7 +438,8 @@ function replayingFrom(system: System, start: Int32Array, work: Work): Replay {
       ? stepsPerNew.localStep * system.localSteps + stepsPerNew.tableEntry * system.computed
       : 0;
   const sink = new Successors();
-  // Most attempts pass the same states. Undefined for a state outside the constraint.
+  // Caches the steps from each state, because most attempts pass through the same states. The entry is undefined for a
+  // state outside the constraint.
   const known = new Map<string, readonly SystemStep[] | undefined>();
   const keys = new WeakMap<Int32Array, string>();
   const stepsAfter = (path: readonly Int32Array[]) => {

@@ -6,8 +6,8 @@ import { partsToRemove } from './shorten.ts';
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 40_000;
 /**
- * Parts of up to this many steps are tried in every size and at every position. Larger parts are halved, and don't
- * overlap.
+ * When steps are removed from a failing run, stretches of up to this many steps are tried in every length and at every
+ * position. Longer stretches don't overlap, and their length is halved each time.
  */
 const smallPartMax = 4;
 
@@ -46,7 +46,8 @@ export async function shrinkRun(
       await remove((step) => step.process === process);
     }
   };
-  // Most failures need the message of the newest term, but some need a stale message.
+  // Removing steps can change a message's payload, so a similar message has to replace it. Most failures need the one
+  // with the highest payload, such as the newest term, but some need a stale one.
   for (preferred of ['highest', 'lowest'] as const) {
     // The last step is the one that fails, so it stays.
     await removeSteps(() => best.steps.length, remove, removeGroups, 1);
@@ -85,7 +86,10 @@ export async function removeSteps(
   }
 }
 
-/** Which of several similar messages replaces a message that no longer exists. */
+/**
+ * Which of several similar messages replaces one that is no longer sent after steps were removed: that with the highest
+ * or the lowest payload, such as a term.
+ */
 type PreferredPayload = 'highest' | 'lowest';
 
 /**
@@ -107,7 +111,7 @@ function retake(
       (step) => isSimilar(step.action, action) && enumerator.isInside(step.slots),
     );
     const label = fullLabelOf(action);
-    // The order of the enabled steps depends on earlier runs.
+    // Sort by label, because the order in which enabled steps are listed depends on earlier runs.
     const labeled = similar
       .map((step) => ({ step, label: fullLabelOf(step.action) }))
       .sort((first, second) => (first.label < second.label ? 1 : -1));
@@ -115,7 +119,7 @@ function retake(
     const found =
       labeled.find((other) => other.label === label) ??
       labeled.find(({ step }) => (step.id === undefined) === (id === undefined)) ??
-      // The chart ignores a stale message, but the implementation may not.
+      // Accept a stale message even if the chart ignores it, because the implementation may react to it.
       (preferred === 'lowest' ? labeled[0] : undefined);
     if (found === undefined) continue;
     taken.push(found.step);

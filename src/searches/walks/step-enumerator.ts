@@ -23,7 +23,7 @@ import { compileConstraint, RunStepper } from './run-stepper.ts';
 /** A step that a run can take. */
 export interface RunStep {
   readonly action: Action;
-  /** The number of the action. Undefined if the step leaves the state of the whole protocol unchanged. */
+  /** The id of the action. Undefined if the step leaves the state of the whole protocol unchanged. */
   readonly id: number | undefined;
   /** The state after the step. */
   readonly slots: Int32Array;
@@ -62,7 +62,7 @@ export class StepEnumerator {
   readonly #constraint: StateTest | undefined;
   readonly #slots: ReadonlyMap<string, number>;
   readonly #stepper: RunStepper;
-  /** The actions of ignored events, by their triggers. */
+  /** For each process, the cached action for each event that its chart ignores. */
   readonly #ignored: readonly Map<object, Action>[];
 
   /** @param role - The role that is implemented. Default: all. */
@@ -126,7 +126,7 @@ export class StepEnumerator {
     return process.take(this.localIn(before, slot), trigger).step;
   }
 
-  /** The number of the local state of the process in a slot. */
+  /** The id of the local state of the process with the index `slot`, in the state `slots`. */
   localIn(slots: Int32Array, slot: number): number {
     return this.system.stateSlots.pair(slot, slots[slot]!).local;
   }
@@ -143,7 +143,7 @@ interface IgnoredEvent {
  * Lists the events that can arrive at a process although the model has no action for them: stimuli that the chart
  * ignores, and in a network that keeps messages, ignored messages.
  *
- * @param value - The value of the process's slot: a local state with an inbox.
+ * @param value - The process's entry in the state array, which encodes its local state and its inbox.
  */
 export function listIgnored(
   { stateSlots }: System,
@@ -165,12 +165,15 @@ export function listIgnored(
     .filter(({ step }) => !step.taken);
 }
 
-/** An abstract protocol counts as large if its search exceeds these limits, which take a few tenths of a second. */
+/**
+ * The simpler protocol that a `refines` property compares with counts as large if its search exceeds these limits,
+ * which take a few tenths of a second.
+ */
 const abstractLimits = { states: 20_000, localSteps: 5000 };
 
 /**
- * Removes the refinements whose abstract protocol is large. A refinement is judged against all abstract states, and
- * runs must not wait for a search.
+ * Removes the refinements whose abstract protocol is large. A refinement is judged against all abstract states, and a
+ * conformance test must not wait for a long search of these states.
  */
 export function dropLargeRefinements(model: Model): Model {
   const kept = Object.entries(model.properties).filter(([, property]) => {

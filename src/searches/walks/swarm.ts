@@ -7,13 +7,19 @@ import { drawFraction, drawWait, hashText, mixBits } from '../../base/random.ts'
 import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
 import { hashAction, weighKind, type WeightRange } from './weights.ts';
 
-/** The share of runs that use `SplitRounds` instead of `Phases`. */
+/**
+ * The share of runs in which the network is split and whole by turns (`SplitRounds`). The others alternate between calm
+ * and troubled periods (`Phases`).
+ */
 const roundsShare = 0.4;
-/** At most this many new rounds may begin before one step. Then the best step is taken even if it should wait. */
+/**
+ * If `SplitRounds` doesn't allow the chosen step yet, it splits or heals the network, and the step is chosen again.
+ * This happens at most this many times in a row. Then the chosen step is taken anyway.
+ */
 const movesOnMax = 4;
 /**
- * The share of transitions after which a run prefers to crash the process, and the factor for the weight of such a
- * crash.
+ * Each run picks this `share` of the charts' transitions at random. Right after a process has taken one of them, the
+ * weight of crashing that process is multiplied by `factor`.
  */
 const preferredCrash = { share: 0.2, factor: 30 };
 
@@ -21,7 +27,7 @@ const weightRanges = {
   fault: { from: 0.1, to: 0.002 },
   time: { from: 0.3, to: 0.009 },
   deliver: { from: 1, to: 1, avoided: { below: 0.15, weight: 0.05 } },
-  // Without one of two competing stimuli, all processes choose the same.
+  // Some runs almost never take one type of stimulus. If that is "vote no", for example, all participants vote yes.
   stimulus: { from: 2, to: 0.1, avoided: { above: 0.65, weight: 0.005 } },
   other: { from: 2, to: 0.1 },
 } satisfies Record<string, WeightRange>;
@@ -62,8 +68,8 @@ export class Swarm {
   /**
    * Chooses the next step. Undefined if none is allowed.
    *
-   * @param order - A random number.
-   * @param isAllowed - Asked for the best step, then for the next best, and so on.
+   * @param order - A random number, which decides the order in which the steps are considered.
+   * @param isAllowed - Asked for the first step in that order, then for the second, and so on.
    */
   choose(
     steps: readonly RunStep[],

@@ -5,19 +5,34 @@ import { comesBeforeTick, longestWaitIn } from '../../engine/verdict/time.ts';
 import { combinedHash, drawFraction } from '../../base/random.ts';
 import { hashAction, weighKind } from './weights.ts';
 
-/** Together, the walks of a series take at most this many steps beyond their depth. The tables grow with each tick. */
+/**
+ * Together, the walks of a series take at most this many steps beyond their usual maximum length. Each tick adds new
+ * local states, which take memory.
+ */
 const extraStepsMax = 100_000;
-/** A walk in which time hardly passes ends after this many steps for each tick that it should last. */
+/**
+ * A walk that is extended to outlast a timeout ends after this many steps for each tick that it should last, even if
+ * time has hardly passed.
+ */
 const stepsPerTickMax = 30;
-/** A walk lasts this many times a long wait, because that wait may begin late. */
+/**
+ * If the model has a long timeout, a walk lasts this many times its ticks, because the timer may be started late in the
+ * walk.
+ */
 const longWaitFactor = 1.8;
-/** One of this many long walks keeps the usual weights until it has reached its usual depth. */
+/**
+ * Walks that have to outlast a long timeout favor ticks from their first step. One in this many instead keeps the usual
+ * weights until it has reached its usual length.
+ */
 const usualWalkPeriod = 4;
-/** The rarest stimulus or fault has a rate of about once in this many times the longest wait. */
+/**
+ * In a walk that has to outlast the model's longest timeout, the rarest stimulus or fault occurs about once in this
+ * many times that timeout.
+ */
 const rarestPeriodInWaits = 4;
 
 /**
- * Lets the walks of a timed model last beyond its longest wait.
+ * Lets the walks of a timed model last beyond its longest timeout or deadline.
  *
  * With equal chances for all actions, no lease of 450 ticks would ever expire: its holder would finish long before. So
  * a long walk mostly delivers on time, and gives each stimulus and fault a rate of its own, from once in a tick to less
@@ -55,7 +70,7 @@ export class TimedPace {
 
   /**
    * Whether the current walk should go on beyond its usual depth, because it hasn't yet outlasted the model's longest
-   * wait.
+   * timeout or deadline.
    */
   get goesOn(): boolean {
     const wait = this.#wait;
@@ -63,7 +78,7 @@ export class TimedPace {
     return wait > 0 && this.#ticks < ticks && this.#steps < this.#depth + stepsPerTickMax * ticks;
   }
 
-  /** The ticks of the model's longest wait. 0 if no walk can outlast that wait. */
+  /** The length in ticks of the model's longest timeout or deadline. 0 if no walk can outlast it. */
   get #wait(): number {
     const { stateSlots } = this.#system;
     const ticks = longestWaitIn(stateSlots)?.ticks ?? 0;
@@ -72,8 +87,8 @@ export class TimedPace {
   }
 
   /**
-   * The weights of the enabled actions. Undefined if the usual weights apply, as in every fourth long walk until its
-   * usual depth.
+   * The weights of the enabled actions, chosen so that a walk outlasts the model's longest timeout. Undefined if the
+   * usual weights apply, as in the first steps of some walks: see `usualWalkPeriod`.
    */
   weigh(actions: Int32Array): readonly number[] | undefined {
     const system = this.#system;

@@ -19,7 +19,7 @@ export interface BehaviorCheck {
  * property.
  */
 export interface WalkedPart extends Pick<LassoQuestion, 'graph' | 'cycles' | 'labels'> {
-  /** The visited states by number, each as an array with one value per slot. */
+  /** The visited states by id, each as an array with one value for each process, monitor and channel. */
   readonly states: readonly Int32Array[];
 }
 
@@ -36,11 +36,14 @@ export interface BehaviorResult {
  * behaviors are found in it as in the graph of a complete search.
  */
 export class WalkGraph {
-  /** The visited states by number, each as an array with one value per slot. */
+  /** The visited states by id, each as an array with one value for each process, monitor and channel. */
   readonly states: Int32Array[] = [];
-  /** The number of each state, by its hash. A different state with the same hash counts as new at each visit. */
+  /** The id of each state, by its hash. A different state with the same hash counts as new at each visit. */
   readonly #numbers = new Map<number, number>();
-  /** For each state, pairs of a target and an action. Actions that weren't taken have the target -1. */
+  /**
+   * For each state, its steps as a flat list: the id of the next state, then the id of the action. For an enabled
+   * action that the walk didn't take, the next state is -1.
+   */
   readonly #steps: number[][] = [];
   #expandedCount = 0;
   #last = -1;

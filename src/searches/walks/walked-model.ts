@@ -39,7 +39,10 @@ export class WalkedModel {
     this.#constraint = compileConstraint(system);
   }
 
-  /** The pace that lets walks outlast the waits of a timed model. Undefined for a model without time. */
+  /**
+   * Creates the `TimedPace` that lets walks last until the long timeouts of a timed model fire. Undefined for a model
+   * without time.
+   */
   pace(seed: number, depth: number): TimedPace | undefined {
     return this.system.stateSlots.isTimed ? new TimedPace(this.system, seed, depth) : undefined;
   }

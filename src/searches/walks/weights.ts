@@ -1,6 +1,6 @@
 /**
  * How random runs group actions into kinds, give each kind a random weight, and choose by weight. Users save seeds, so
- * the hashed texts here and the ranges of the callers must never change.
+ * the texts that are hashed here, and the ranges of weights that callers pass, must never change.
  */
 import { getOrMake } from '../../base/maps.ts';
 import { hashText } from '../../base/random.ts';
@@ -12,7 +12,10 @@ import { handledEvent } from '../../engine/verdict/trace.ts';
 export interface WeightRange {
   readonly from: number;
   readonly to: number;
-  /** A run whose fraction is `below` or `above` these limits avoids the kind, and gives it this `weight` instead. */
+  /**
+   * Each run draws a number from 0 to 1 for the kind of step. If that number is `below` or `above` these limits, the
+   * run avoids such steps by giving them this low `weight`.
+   */
   readonly avoided?: { readonly below?: number; readonly above?: number; readonly weight: number };
 }
 
@@ -22,7 +25,8 @@ export interface WeightRange {
  * Source: Groce, Zhang, Eide, Chen & Regehr, "Swarm Testing", ISSTA 2012.
  *
  * @param fraction - A random number from 0 to 1 that is the same for the kind throughout the run.
- * @param variant - Another such number for a variant of the kind. It raises the weight by up to `to / from`.
+ * @param variant - Another such number for a subgroup of the kind, such as messages with one payload. It multiplies the
+ *   weight by up to `to / from`.
  */
 export function weighKind(
   { from, to, avoided }: WeightRange,
@@ -51,7 +55,7 @@ export function pickByWeight(
 }
 
 /**
- * The hashes of a step's action, one for each way to group actions into kinds. Unlike the number of an action, a hash
+ * The hashes of a step's action, one for each way to group actions into kinds. Unlike the id of an action, a hash
  * doesn't depend on earlier runs.
  */
 export const hashAction = {
@@ -65,7 +69,9 @@ export const hashAction = {
     const name = action.kind === 'timeout' ? action.timer : event && event.type;
     return JSON.stringify([action.kind, process?.declaration.role ?? false, name]);
   }),
-  /** Like `typeInRole`, but a fault is the same for all types of messages. */
+  /**
+   * Like `typeInRole`, but all drops at a role get one hash, whatever message they hit, and likewise for other faults.
+   */
   eventInRole: hashing(eventText),
   /** Like `eventInRole`, but tells processes apart. */
   eventAtProcess: hashing((step: ProcessStep) => {
