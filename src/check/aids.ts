@@ -1,4 +1,6 @@
-/** Connects searches that need each other, since no search imports a sibling. */
+/**
+ * Passes searches the functions that they need from other searches, since no search may import another one's folder.
+ */
 import type { AsyncCheckOptions, SearchAids } from '../searches/options.ts';
 import { Climb } from '../searches/climb/climb.ts';
 import { machineStatesMax } from './machine/findings.ts';
@@ -12,7 +14,7 @@ export function withAids<Options extends AsyncCheckOptions>(
 }
 
 /**
- * The functions that the plain search and its relatives borrow from symmetry, the climb and the check of single
+ * The functions that the breadth-first searches need from other parts: symmetry, the climb, and the check of single
  * machines.
  */
 export const aids: SearchAids = {

@@ -1,6 +1,6 @@
 /**
- * The audit that follows a search. It runs known steps again, to find reasons why a pass may mean little, such as a
- * misspelled name or data that never changes.
+ * The audit that follows a search. It runs the steps that the search has computed again, to find reasons why a pass may
+ * mean little, such as a misspelled name or data that never changes.
  */
 import { auditSteps, type AuditDoubt } from '../engine/audit/audit.ts';
 import type { VariableFindings } from '../engine/audit/variable-audit.ts';
@@ -14,10 +14,16 @@ import type { CheckOutcome } from './result.ts';
 
 /** What the audits have found after a search. */
 export interface AuditedOutcome {
-  /** The result for each property, with the names that it reads but no state has, and the data that never changes. */
+  /**
+   * The result for each property, with two findings added: names that the property reads but no state has, and data
+   * that it reads but that never changes.
+   */
   readonly properties: readonly PropertyResult[];
   readonly doubts: readonly Doubt[];
-  /** The plain actions and the writes to outer variables that the verdict assumes to have no effect. */
+  /**
+   * The names of the side effects that the verdict assumes to be irrelevant: actions that the checker doesn't run, and
+   * writes to variables outside the charts.
+   */
   readonly assumed: readonly string[];
   readonly machine?: MachineFindings | undefined;
 }

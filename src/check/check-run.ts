@@ -58,8 +58,9 @@ export class CheckRun extends PlainRun {
   readonly #options: FindingOptions;
 
   /**
-   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search that
-   * can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another model.
+   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search
+   *   that can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another
+   *   model.
    */
   constructor(
     model: Model,

@@ -1,4 +1,7 @@
-/** The public functions `check` and `checkSync`. They read the options, and hand the searches that these choose to `plan.ts`. */
+/**
+ * The public functions `check` and `checkSync`. They read the options, choose the searches, and let `plan.ts` run the
+ * check.
+ */
 import { FaultlineError } from '../base/errors.ts';
 import type { Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -40,7 +43,11 @@ export function check(
   protocol: Protocol,
   options?: Omit<AsyncCheckOptions, InternalCheckOption>,
 ): Promise<CheckResult>;
-/** Also takes the internal options. An editor offers only those of the first signature. @internal */
+/**
+ * The signature of `check` that also takes the internal options. An editor only offers those of the first signature.
+ *
+ * @internal
+ */
 export function check(protocol: Protocol, options?: AsyncCheckOptions): Promise<CheckResult>;
 export async function check(
   protocol: Protocol,

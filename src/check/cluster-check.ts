@@ -36,11 +36,11 @@ export async function searchTogether(model: Model, options: ClusterOptions): Pro
   const run = new ClusterRun(probed, withAids(options));
   await run.run();
   const outcome = run.outcome();
-  // The user has set a horizon, so the search up to that horizon is the whole answer.
+  // If the user has declared a horizon, the cluster's search up to that horizon is the whole check.
   if (model.time.horizon !== undefined) return { ...outcome, ledger: entriesOf(outcome, 'plain') };
   if (probed.time.horizon === undefined || outcome.ending === 'interrupted') return outcome;
-  // The model reads the clock. Each process runs the searches for all time by itself, so that all reach the same
-  // verdict.
+  // The model reads the clock, so further searches must cover the time beyond the horizon. Each process of the cluster
+  // runs these by itself, so that all reach the same verdict.
   return runSchedule(
     model,
     { ...options, onProgress: undefined, pause: undefined },

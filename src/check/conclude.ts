@@ -49,8 +49,8 @@ export function conclude(
     return { ...result, ...(missing && { missing }), ...(constants && { constants }) };
   });
   const verdict = verdictOf({ ...outcome, properties, machine }, options);
-  // A check that was cut short is `unknown`: the rest could still find an error in a chart, or states that must not be
-  // merged.
+  // A check that was cut short is `unknown` unless it is violated. The unvisited states could still show an error in a
+  // chart, or that the search has merged states that differ.
   const isUnfinished = machine === undefined && isCutShort(outcome.ending);
   const fields = {
     ...found,
@@ -101,8 +101,8 @@ function withoutSkipped(outcome: CheckOutcome): Ledger {
 }
 
 /**
- * Limits a result to a number of faults. With more faults, a property that holds could be violated, and an unreached
- * goal could be reached.
+ * Weakens a property's result, because it was only checked with at most `faults` faults. With more, a property that
+ * holds could be violated, and an unreached goal could be reached.
  */
 function withFewFaults({ scope, ...result }: PropertyResult, faults: number): PropertyResult {
   if (result.trace !== undefined) return result;
@@ -115,7 +115,7 @@ function verdictOf(outcome: CheckOutcome, { ignored }: FindingOptions): Verdict 
   const ofProperties = hasMoreFaults(outcome)
     ? verdictOnProperties({
         model,
-        // A `reachable` property may need more faults, so a missing witness doesn't count.
+        // Leave out the `reachable` properties: a goal without a witness may just need more faults than were allowed.
         properties: properties.filter(({ kind }) => !showsWitness(kind)),
         isExplored: isExplored && ending === 'complete',
         isBounded: true,
@@ -131,17 +131,17 @@ function verdictOf(outcome: CheckOutcome, { ignored }: FindingOptions): Verdict 
   return properties.length === 0 && notAskedIn(model).length > 0 ? 'unknown' : ofProperties;
 }
 
-/** Whether the faults rule out the property that the model's mutation should violate. */
+/** Whether the model has a mutation, but the chosen faults leave out the property that this mutation should violate. */
 function skipsMutation({ protocol, mutation = '', ruledOut = [] }: CheckOutcome['model']): boolean {
   return ruledOut.some(({ name }) => name === protocol.mutations[mutation]?.violates);
 }
 
 /**
- * The worst verdict of all properties. A violation that the protocol declares is ignored. The violation that a mutation
- * causes does count, because the broken protocol is the one that was checked.
+ * The worst verdict of all properties. A violation that the protocol declares as a known weakness is ignored. The
+ * violation that a mutation causes does count, because the broken protocol is the one that was checked.
  *
- * A search that hasn't explored the model may have missed an error in a chart, so its verdict is `unknown` at best.
- * Without a property that counts, the verdict is about such errors.
+ * A search that hasn't explored the model may have missed an error in a chart, so its verdict is `unknown` at best. If
+ * no property is left to judge, the verdict only says that the charts have no such errors.
  */
 export function verdictOnProperties({
   model,
@@ -160,8 +160,8 @@ export function verdictOnProperties({
 }
 
 /**
- * The verdict on a single machine. Many machines have more states than a quick check can visit, or infinitely many.
- * Then every path up to a length was tried, and the machine holds in that bound.
+ * The verdict on a single machine. Many machines have more states than a quick check can visit, or infinitely many. If
+ * such a check ends at `statesMax`, it has tried every path up to some length, so the verdict is `holds in bounds`.
  */
 function verdictOnMachine(
   outcome: CheckOutcome,

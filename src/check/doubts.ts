@@ -17,10 +17,13 @@ import type { WalkResult } from './run-walks.ts';
 import type { CheckResult } from './result.ts';
 import type { WorkSource } from '../protocol/budgets.ts';
 
-/** A reason to trust a verdict less than it sounds. Each surface gets the same records, and `report/` words them. */
+/**
+ * A reason to trust a verdict less than it sounds. The command line, the library and the lab all get these records, and
+ * the code in `report/` turns them into sentences.
+ */
 export type Doubt =
   | AuditDoubt
-  // The spec could not have failed.
+  // The next kinds of doubts say that the check could hardly have failed, as when a premise is never true.
   | {
       readonly kind: 'false premise';
       readonly property: string;
@@ -31,45 +34,54 @@ export type Doubt =
   | { readonly kind: 'no step' }
   | { readonly kind: 'missed violation' | 'no end state'; readonly properties: readonly string[] }
   | { readonly kind: 'uncaught mutation'; readonly property: string }
-  // The verdict assumes something.
+  // The next kinds of doubts name something that the verdict assumes, such as that an action has no effect.
   | { readonly kind: 'assumed'; readonly names: readonly string[] }
   | { readonly kind: 'uncompared'; readonly made: number; readonly needed: number }
   | { readonly kind: 'unseen variables'; readonly names: readonly string[] }
   | { readonly kind: 'unsteady file'; readonly file: string }
-  // Time hides some behaviors. `what` names a timer or a value.
+  // The next kinds of doubts say that the horizon or the ticks hide some behaviors. `what` names a timer or a value.
   | {
       readonly kind: 'endless wait';
       readonly what: string;
       readonly ticks: number;
-      /** The tick at which the wait begins, if only that late start takes it beyond the horizon. Otherwise 0. */
+      /**
+       * The tick at which the process begins to wait, if the delay only outlasts the horizon because it begins so late.
+       * Otherwise 0.
+       */
       readonly from: number;
-      /** A horizon within which the wait ends. */
+      /** The horizon to suggest: it is long enough for the delay to end. */
       readonly horizon: number;
     }
   | { readonly kind: 'real date'; readonly what: string }
   | { readonly kind: 'between ticks'; readonly what: string; readonly tickMs: number }
-  /** The counterexample needs ticks of `finerMs`. */
+  /** The counterexample only exists with ticks of `finerMs`, which are shorter than the model's `tickMs`. */
   | { readonly kind: 'finer grid'; readonly tickMs: number; readonly finerMs: number }
   /** One search has proved these properties, but another has found a run that refutes the proof. */
   | { readonly kind: 'wrong proof'; readonly properties: readonly string[] }
-  /** Only zones could have covered the long waits, and they gave up. `why` is their reason, as a clause. */
+  /**
+   * The model's delays have too many ticks for a search in ticks, and the zone search gave up. `why` is its reason, as
+   * a clause.
+   */
   | { readonly kind: 'undecided'; readonly why: string; readonly hindrance: Hindrance | undefined }
-  // The search has left out some behaviors.
+  // The next kinds of doubts say that the search has left out some behaviors, such as those beyond a bound.
   | {
       readonly kind: 'short bound';
       readonly bound: RunBound;
-      /** The lowest bound that passes. */
+      /** The lowest bound on runs with which the verdict could be `holds in bounds`. */
       readonly least: number;
     }
   | {
       readonly kind: 'low budget';
       readonly sources: readonly WorkSource[];
-      /** The highest budget that was completed, and the lowest that passes. */
+      /** `max` is the highest budget that was fully checked. `least` is the lowest that allows `holds in bounds`. */
       readonly max: number;
       readonly least: number;
-      /** The longest wait of a timed model, if the budget of a timer has to outlast it. */
+      /** The longest delay of a timed model, if it is the reason why a timer needs a budget as high as `least`. */
       readonly wait: Wait | undefined;
-      /** The parameters of the protocol, which may have taken the name of the option. */
+      /**
+       * The protocol's parameters. The advice to raise the budget needs them, because a parameter may have the same
+       * name as the option for that.
+       */
       readonly parameters: object;
     }
   | { readonly kind: 'beyond bound'; readonly names: readonly string[] }
@@ -82,10 +94,10 @@ export type Doubt =
     }
   | { readonly kind: 'unfailing'; readonly names: readonly string[] }
   | SearchDoubt
-  // The check of a single machine stands in for its surroundings.
+  // The next kinds of doubts are about the check of a single machine, which limits its states and guesses its inputs.
   | { readonly kind: 'first states'; readonly states: number }
   | { readonly kind: 'constant sources' | 'guessed events'; readonly names: readonly string[] }
-  // Random walks have left something untried or undecided.
+  // The next kinds of doubts say that random walks have left something untried or undecided.
   | { readonly kind: 'no fault' | 'never connected' }
   | {
       readonly kind: 'atomic work';
@@ -160,7 +172,7 @@ export function doubtsAboutWalks(result: WalkResult): readonly Doubt[] {
 /** The kinds of doubts that have a given field, such as `names`. */
 type KindWith<Field> = Extract<Doubt, Field>['kind'];
 
-/** One doubt about some properties, or none if there are none. */
+/** A list with one doubt that names the given properties. The list is empty if there are no properties. */
 function about(
   kind: KindWith<{ properties: unknown }>,
   properties: readonly PropertyResult[],
@@ -168,7 +180,7 @@ function about(
   return properties.length === 0 ? [] : [{ kind, properties: properties.map(({ name }) => name) }];
 }
 
-/** One doubt that lists some names, or none if there are none. */
+/** A list with one doubt that has the given names. The list is empty if there are no names. */
 function listing(kind: KindWith<{ names: unknown }>, names: readonly string[]): readonly Doubt[] {
   return names.length === 0 ? [] : [{ kind, names }];
 }
@@ -232,7 +244,8 @@ function emptiness(result: CheckResult): readonly Doubt[] {
 function ofMachine({ model, ending, distinctStates }: CheckResult): readonly Doubt[] {
   const { guessedTypes } = model.protocol.machine!;
   return [
-    // The limit on the states of a single machine is the only limit that doesn't make the verdict `unknown`.
+    // A single machine that reaches `statesMax` can still hold in bounds, so a doubt says that only its first states
+    // were visited.
     ...(ending === 'statesMax' ? [{ kind: 'first states', states: distinctStates } as const] : []),
     ...listing('constant sources', fixedSourcesOf(model)),
     ...listing('guessed events', guessedTypes),
@@ -260,10 +273,12 @@ export function ofTime({
   const { longest, between, realDate } = waits ?? {};
   const ofDate: Doubt[] =
     realDate === undefined ? [] : [{ kind: 'real date', what: realDate.what }];
-  // The violation may only come from mixing a real date with the model's clock.
+  // After a violation, only the doubt about a real date matters: mixing that date with the model's clock may be the
+  // cause.
   if (verdict === 'violated') return ofDate;
   const doubts = [...ofDate];
-  // If aging was tried, the schedule has seen the waits of all searches, and reports a wait beyond the horizon itself.
+  // Warn if the longest delay outlasts the horizon. If aging was tried, the schedule adds that doubt itself, from the
+  // delays that all its searches have met.
   if (aging === undefined && longest !== undefined && longest.ticks >= horizon)
     doubts.unshift(endlessWait(model, { ...longest, from: 0 }));
   if (between !== undefined && verdict !== 'holds')
@@ -271,7 +286,7 @@ export function ofTime({
   return doubts;
 }
 
-/** The doubt about a wait that doesn't end within the horizon. */
+/** The doubt about a delay, such as a timeout or a lease, that doesn't end within the horizon. */
 export function endlessWait(model: Model, { what, ticks: exact, from }: StartedWait): Doubt {
   const ticks = Math.ceil(exact);
   const horizon = from + horizonFor(model, ticks);

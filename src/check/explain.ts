@@ -41,15 +41,22 @@ export interface Shown {
 /** A result with everything that a report needs. It is plain data: reading it never runs the model. */
 export interface ExplainedCheck extends Omit<CheckResult, 'coverage' | 'audited'> {
   readonly properties: readonly Explained<PropertyResult>[];
-  /** The most important violation. */
+  /** The result of the violated property that a summary shows first. Undefined if no property is violated. */
   readonly worst: Explained<PropertyResult> | undefined;
   readonly doubts: readonly Doubt[];
-  /** The coverage. Null if the caller doesn't show it, or if computing it would take too long. */
+  /**
+   * Which parts of the spec the check has exercised. Null if the caller doesn't show this, or if it would take too long
+   * to compute.
+   */
   readonly coverage: SpecCoverage | null;
-  /** The unexercised parts that are worth reporting. A transition is left out if its state is listed, for example. */
+  /**
+   * The unexercised parts that a report lists. It omits those that follow from others, such as the transitions of a
+   * state that is never entered.
+   */
   readonly unexercised: readonly CoverageItem[];
   /**
-   * The unexercised parts of the charts that other parameters wouldn't exercise either. Only after a complete search.
+   * The unexercised parts of the charts that other parameters wouldn't exercise either. Only set after a complete
+   * search.
    */
   readonly unexplained?: UnexplainedParts | undefined;
   /** Whether the counts of states come from a search in whole ticks that misses some moments in time. */
@@ -82,8 +89,8 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
     coverage === null || result.ending === 'stopped' ? [] : unexercisedParts(result, coverage);
   // Unexercised observations and premises are left out here, because the verdict already names them.
   const inCharts = unexercised.filter(({ kind }) => kind !== 'observation' && kind !== 'premise');
-  // An interrupted check may have explored all states within a budget, but it has no time for searches with other
-  // parameters.
+  // Searches with other parameters are skipped after an interrupt, even if the check has explored all states within a
+  // budget: there is no time for them.
   const isCompared =
     shown.coverage === 'unexplained' && result.isExplored && result.ending !== 'interrupted';
   return {
@@ -132,16 +139,17 @@ function withoutCoverage(result: CheckResult): Omit<CheckResult, 'coverage'> {
 
 function unexercisedParts(result: CheckResult, { items }: SpecCoverage): readonly CoverageItem[] {
   const { properties, model } = result;
-  // A trace from beyond a bound may exercise parts that no run within the bound does.
+  // A part isn't listed as unexercised if a trace that goes beyond the check's bound exercises it.
   const beyond = (hasLongerRuns(result) ? properties : [])
     .flatMap(({ trace, cutOff }) => trace ?? cutOff?.trace ?? [])
     .map(partsOnTrace);
   const never = items.filter(
     (item) => !item.exercised && !beyond.some((parts) => parts.has(partKey(item))),
   );
-  // The verdict on a `reachable` property already says that its condition is never true.
+  // A `reachable` property's condition isn't listed as unexercised, because its verdict already says that it is never
+  // true.
   const told = properties.filter(({ kind }) => showsWitness(kind));
-  // Few protocols use all of a ready-made server, and its chart isn't the user's.
+  // The parts of a ready-made server aren't listed: few protocols use all of them, and its chart isn't the user's.
   const servers = model.processes.flatMap(({ role, server }) => (server ? role : []));
   return never
     .filter(({ role }) => role === null || !servers.includes(role))

@@ -24,18 +24,18 @@ export interface FaultLevels {
   /** The maximum number of faults that the model allows. Infinity if one kind is unbounded. */
   readonly faultsPossible: number;
   /**
-   * `violated` if the last level has an unexpected violation, and `unknown` if it is undecided. Otherwise
-   * `holds`, or `holds in bounds` if more faults are possible or something else is bounded.
+   * `violated` if the check with the most faults has an unexpected violation, and `unknown` if it is undecided.
+   * Otherwise `holds`, or `holds in bounds` if more faults are possible or something else is bounded.
    */
   readonly verdict: Verdict;
   /** The model that was checked with the highest limit on faults. */
   readonly model: Model;
   /**
-   * The result of each property at the last limit on faults. A property only holds in bounds if more faults are
-   * possible.
+   * The result of each property at the last limit on faults. If more faults are possible, it is at best
+   * `holds in bounds`.
    */
   readonly properties: readonly PropertyResult[];
-  /** The check of the last level, with what it assumes. @internal */
+  /** The full result of the check with the highest limit on faults, from which a report takes its doubts. @internal */
   readonly last?: CheckResult;
 }
 
@@ -67,7 +67,12 @@ export function checkFaultLevels(
   protocol: Protocol,
   options: Omit<FaultLevelOptions, InternalCheckOption>,
 ): Promise<FaultLevels>;
-/** Also takes the internal options. An editor offers only those of the first signature. @internal */
+/**
+ * The signature of `checkFaultLevels` that also takes the internal options. An editor only offers those of the first
+ * signature.
+ *
+ * @internal
+ */
 export function checkFaultLevels(
   protocol: Protocol,
   options: FaultLevelOptions,
@@ -84,7 +89,9 @@ export async function checkFaultLevels(
   return { ...levelsUpTo(last), last };
 }
 
-/** The search of {@link checkFaultLevels}. Its outcome is that of the last level. */
+/**
+ * The search of {@link checkFaultLevels}. It returns the outcome for the highest limit on faults that it has checked.
+ */
 export async function searchByLevels(
   model: Model,
   options: FaultLevelOptions,

@@ -1,11 +1,14 @@
-/** Reads the options that a program passes to a check, as the command reads its own. */
+/** Validates and prepares the options that a program passes to `check`, as `faultline check` does with its flags. */
 import { searchWorkers } from '../searches/plain/parallel-rounds.ts';
 import { FaultlineError, requireKind } from '../base/errors.ts';
 import { durationMsOf } from './durations.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { SliceOptions } from '../searches/slices.ts';
 
-/** What this file needs from Node. It imports nothing from there, so that it also loads in a browser. */
+/**
+ * The parts of Node's `process` that this file uses. They are declared and not imported, so that the file also loads in
+ * a browser.
+ */
 declare const process: {
   uptime(): number;
   getBuiltinModule(name: 'node:os'): { availableParallelism(): number };
@@ -16,18 +19,21 @@ declare const performance: { now(): number };
 declare function setTimeout(callback: () => void): unknown;
 
 const isNode = typeof process === 'object' && 'getBuiltinModule' in process;
-/** Fake timers leave `uptime` and `scheduler` alone. */
+/** The time in milliseconds. In Node, it comes from `process.uptime`, which a test's fake timers don't replace. */
 const nowMs = () => (isNode ? 1000 * process.uptime() : performance.now());
 const nextTask = () =>
   isNode
     ? process.getBuiltinModule('node:timers/promises').scheduler.yield()
     : new Promise<void>((resolve) => void setTimeout(resolve));
 
-/** How often a check lets timers and other tasks run: between two slices, and for a signal also within a slow one. */
+/**
+ * How often a check pauses to let timers and other tasks run: `usual` between two slices, and `inSlice` within a slow
+ * slice if the caller has passed an abort signal.
+ */
 const pauseEveryMs = { usual: 20, inSlice: 250 };
 
 /**
- * The options with their threads, and with a clock for `timeMax` that starts now.
+ * Validates the options of a check. It turns a number of `workers` into threads, and starts the clock for `timeMax`.
  *
  * @throws FaultlineError `FL108` for a wrong value.
  */
@@ -57,7 +63,10 @@ function valueText(value: unknown): string {
   return typeof value === 'object' ? 'a record' : (value as number).toString();
 }
 
-/** The options with pauses in which timers run, unless the caller has its own. With a signal, slow slices pause, too. */
+/**
+ * Adds a `pause` function to the options, so that timers can run during the check. It calls the caller's own `pause`,
+ * if there is one. With an abort signal, the check also pauses within slow slices.
+ */
 export function withPauses<Options extends Omit<SliceOptions<never>, 'onProgress'>>(
   options: Options,
 ): Options {
@@ -85,7 +94,7 @@ function timeLimit(maxMs: number, { isPauseDue, timeUsed }: AsyncCheckOptions): 
   };
 }
 
-/** More threads than cores would only wait for each other. */
+/** The threads for the option `workers`: at most one per core, since more would only wait for each other. */
 function threadsFor(count: number | 'auto'): AsyncCheckOptions['workers'] {
   if (!isNode || count === 1) return undefined;
   const cores = process.getBuiltinModule('node:os').availableParallelism();
@@ -95,7 +104,10 @@ function threadsFor(count: number | 'auto'): AsyncCheckOptions['workers'] {
 
 type Form = readonly [isValid: (value: unknown) => boolean, form: string];
 
-/** A number in a text, as from an environment variable, compares like the number. */
+/**
+ * The valid values of a numeric option: 0 or more. A text such as `'100'`, as from an environment variable, is valid,
+ * too.
+ */
 function amountOf(unit: string): Form {
   const isAmount = (value: unknown) =>
     ['number', 'string', 'bigint'].includes(typeof value) && value !== '' && Number(value) >= 0;
@@ -109,7 +121,7 @@ function oneOf(...choices: readonly unknown[]): Form {
 
 const onOrOff = oneOf(true, false);
 
-/** What the options accept that no other part of a check tests. */
+/** For each option that no other part of a check validates: a test of its value, and the valid values in words. */
 const forms = {
   statesMax: amountOf('states'),
   depthMax: amountOf('states on a path'),

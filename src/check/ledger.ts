@@ -30,13 +30,13 @@ interface Judgment {
 /**
  * Derives the verdict on a property. The first rule that applies decides:
  *
- * 1. A run decides the property.
- * 2. So does a search that has covered all runs and found none. Within the user's budgets, that holds in bounds.
- * 3. A suspicion or a stop leaves it unknown.
- * 4. It holds in bounds if a scope without a run is large enough.
+ * 1. A counterexample or a witness decides the property.
+ * 2. So does a search that has covered all runs and found none. Within the user's budgets, it holds in bounds.
+ * 3. A suspicion, or a search that was stopped early, leaves the property unknown.
+ * 4. It holds in bounds if a search has found no counterexample in a scope that is large enough.
  * 5. Otherwise it is unknown.
  *
- * @param isGoal - Whether a run is a witness, and not a counterexample.
+ * @param isGoal - Whether a run that was found is a witness, and not a counterexample.
  */
 export function judge(ledger: Ledger, property: string, isGoal: boolean): Judgment {
   const own = claimsOn(ledger, property);
@@ -87,8 +87,9 @@ export function resultsFrom(ledger: Ledger, model: Model): readonly PropertyResu
 }
 
 /**
- * Turns the violations that were found in whole ticks into runs, if they are certain and no finer or longer search has
- * dismissed them. Append these runs to the ledger once no such search is left to try.
+ * Turns the violations that were found in whole ticks into `run` entries, which decide their properties. A violation
+ * qualifies if it is certain in real time, and no search with shorter ticks or more time has dismissed it. Append these
+ * entries to the ledger once no such search is left to try.
  */
 export function confirmationsOf(ledger: Ledger): readonly FoundRun[] {
   const suspected = ofKind(ledger, 'suspicion').filter(({ violation }) => violation);
@@ -109,22 +110,24 @@ export function undismissedViolationsIn(ledger: Ledger): readonly Suspicion[] {
 }
 
 /**
- * Whether a violation that was found in whole ticks remains one in real time. If high ages were only sampled, a
- * timeout between two samples might end it, unless all durations of the code are known and are multiples of the tick.
+ * Whether a violation that was found in whole ticks remains one in real time. Aging only tests samples of the times far
+ * in the past, and a timeout between two samples might end the violation. So a violation that rests on samples is only
+ * certain if all durations of the code are known, and are multiples of the tick.
  */
 function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): boolean {
   if (violation === undefined || grid === undefined) return false;
   const { tickMs, sampledAfterMs } = grid;
   if (violation.needsAllMoments && tickMs > 1) return false;
-  // `age > 1000` changes its answer at 1001 ms, so a duration may be off by 1 ms.
+  // A duration counts as a multiple of the tick even if it is off by 1 ms, since `age > 1000` changes its answer at
+  // 1001 ms.
   const isOnGrid = (ms: number) => [ms - 1, ms, ms + 1].some((near) => near % tickMs === 0);
   const isKnown = factsIn(ledger, 'thresholds').some(({ allMs }) => allMs.every(isOnGrid));
   return isKnown || (sampledAfterMs === undefined && violation.needsLaterTimes !== true);
 }
 
 /**
- * The proofs that a counterexample or a witness refutes. Each is a defect of its search, so no other scope of that
- * search counts either.
+ * The proofs that a counterexample or a witness refutes. Each shows a defect in the search that gave it, so the other
+ * scopes of that search are ignored, too.
  */
 export function wrongProofsIn(ledger: Ledger): readonly NoRun[] {
   const refuted = ofKind(ledger, 'run').flatMap(({ property, trace }) => (trace ? property : []));
@@ -138,29 +141,40 @@ export function isFullScope(scope: Scope): boolean {
   return Object.keys(scope).length === 0;
 }
 
-/** Whether an entry leaves out no run, apart from those beyond the user's own budgets. No search can then cover more. */
+/**
+ * Whether an entry leaves out no run, apart from those beyond the user's own budgets. No search can then cover more.
+ */
 export function isWhole({ within: { budgets: _, ...limits }, budget }: NoRun): boolean {
   return budget === undefined && isFullScope(limits);
 }
 
-/** The lowest budget that passes if Faultline has chosen it. Many bugs need two jobs that overlap. */
+/**
+ * If Faultline has chosen the budgets, they must be at least this high for `holds in bounds`. Many bugs need two jobs
+ * that overlap.
+ */
 export const budgetMin = 2;
 
-/** The lowest bound on all steps that passes. A timeout or a stimulus usually causes a few more steps. */
+/**
+ * If Faultline has chosen a bound on all steps, it must be at least this high for `holds in bounds`. It is higher than
+ * `eventsMin`, because a timeout or a stimulus usually causes a few more steps.
+ */
 const stepsMin = 4 * eventsMin;
 
-/** The lowest bound on runs that passes if Faultline has chosen the bound. */
+/**
+ * The lowest bound on runs that allows `holds in bounds` if Faultline has chosen it. `counts` says which steps it
+ * limits.
+ */
 export function leastBound(counts: RunBound['counts']): number {
   return counts === 'steps' ? stepsMin : eventsMin;
 }
 
-/** Why a limit that Faultline has chosen is too short to pass. */
+/** Why a bound, a budget or a horizon that Faultline has chosen is too low for the verdict `holds in bounds`. */
 export type Shortfall =
   | { readonly kind: 'short bound'; readonly least: number }
   | ({ readonly kind: 'low budget' } & NonNullable<NoRun['budget']>)
   | { readonly kind: 'endless wait'; readonly wait: StartedWait };
 
-/** Why the scope of an entry doesn't suffice. Undefined if it does. */
+/** Why the scope of an entry is too small for the verdict `holds in bounds`. Undefined if it is large enough. */
 export function shortfallOf(ledger: Ledger, entry: NoRun): Shortfall | undefined {
   const { within, chosen = [], budget } = entry;
   if (budget !== undefined && budget.max < Math.max(budgetMin, budget.least))
@@ -198,9 +212,9 @@ function claimsOn(ledger: Ledger, property: string): Ledger {
 }
 
 /**
- * The suspicions about one property that remain. A search dismisses a suspicion if it covers the same scope and finds
- * no run. A search that has only sampled high ages may have missed any run, so it only dismisses a suspicion
- * from another such search.
+ * The suspicions about one property that no search has dismissed. A search dismisses a suspicion if it covers the same
+ * scope and finds no counterexample. Aging only tests samples of the times far in the past, and may have missed a run,
+ * so it only dismisses a suspicion that also rests on such samples.
  */
 function undismissed(own: Ledger): readonly Suspicion[] {
   const isSampled = ({ grid }: Scope) => grid?.sampledAfterMs !== undefined;
@@ -212,8 +226,9 @@ function undismissed(own: Ledger): readonly Suspicion[] {
 }
 
 /**
- * Whether a suspicion keeps a property from passing. If the suspected run needs a counter to reach a threshold, the
- * suspicion only counts if the climb never got there, and Faultline has chosen a limit of the widest scope.
+ * Whether a suspicion keeps a property from passing. If the suspected run needs a counter to reach a threshold, it only
+ * does so under two conditions: the climb never reached that threshold, and Faultline has chosen a limit of `widest`,
+ * the best scope without a counterexample.
  */
 function isRelevant(ledger: Ledger, { behind }: Suspicion, widest: NoRun | undefined): boolean {
   if (behind === undefined) return true;
@@ -251,10 +266,15 @@ function best<Item>(
   return items.toSorted(compare)[0];
 }
 
-/** A trace with more ticks than this is harder to read than one that waits in stretches. */
+/**
+ * A trace with more ticks than this is harder to read than a trace of zones, which lets many ticks pass in one step.
+ */
 const ticksMax = 50;
 
-/** Whether a trace has so many ticks that it would be much shorter if each wait were one step, as it is with zones. */
+/**
+ * Whether a trace has so many ticks that the zone search, which lets many ticks pass in one step, would show it much
+ * shorter.
+ */
 export function hasManyTicks(trace: Trace): boolean {
   return trace.steps.filter(({ action }) => action.kind === 'tick').length > ticksMax;
 }
@@ -264,10 +284,15 @@ function rankOfRun({ trace, isShortest }: FoundRun): readonly number[] {
   return [isShortest && !hasManyTicks(trace) ? -1 : trace.steps.length];
 }
 
-/** The best scope to report has chosen budgets, cuts off no wait, has the fewest limits, rests on no sample, and is the longest and then the finest. */
+/**
+ * Ranks the scopes in which a property holds, to choose the one to report. In this order, the best scope has budgets
+ * that Faultline has chosen, cuts off no run before a liveness goal, has the fewest limits, doesn't rest on aging's
+ * samples, covers the most time, and has the shortest tick.
+ */
 function rankOfScope({ within: { grid, ...limits }, notes, budget, chosen }: NoRun) {
   return [
-    // Chosen budgets leave time and retries unlimited, which no other limit does.
+    // A scope with budgets that Faultline has chosen ranks first: it limits only the stimuli and timers that drive the
+    // growth, while a bound on runs limits them all.
     Number(budget === undefined),
     Number(notes?.cutOff !== undefined),
     Object.keys(limits).length,
@@ -279,7 +304,10 @@ function rankOfScope({ within: { grid, ...limits }, notes, budget, chosen }: NoR
   ];
 }
 
-/** The best suspicion to report has a run to show, waits for no horizon, and has the longest ticks. */
+/**
+ * Ranks the reasons why a property is unknown, to choose the one to report. In this order, the best has a violation or
+ * a livelock to show, isn't limited by a horizon, and has the longest ticks.
+ */
 function rankOfSuspicion(entry: Suspicion | Undecided): readonly number[] {
   const { notes } = entry;
   const { grid } = entry.within;

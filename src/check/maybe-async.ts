@@ -3,7 +3,10 @@
  * meet a promise.
  */
 
-/** Work that may have to wait for promises. Where an async function has `await value`, it has `yield* wait(value)`. */
+/**
+ * A generator that may have to wait for promises. Where an async function has `await value`, it has
+ * `yield* wait(value)`.
+ */
 export type Waiting<Result> = Generator<unknown, Result, unknown>;
 
 /** The counterpart of `await`: returns a plain value as it is, and the value of a promise once that has settled. */
@@ -11,7 +14,10 @@ export function* wait<Value>(value: Value | Promise<Value>): Waiting<Value> {
   return (yield value) as Value;
 }
 
-/** Runs some work to its end. Returns a promise only if the work has had to wait for one. */
+/**
+ * Runs a {@link Waiting} generator to its end, and returns its result. That is a promise only if it has had to wait for
+ * one.
+ */
 export function perform<Result>(work: Waiting<Result>): Result | Promise<Result> {
   let step = work.next();
   while (step.done !== true && !(step.value instanceof Promise)) step = work.next(step.value);

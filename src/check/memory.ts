@@ -21,7 +21,7 @@ declare const process: {
   };
 };
 
-/** Bun and Deno imitate Node's modules, but not all of V8's statistics and flags. */
+/** Whether this is really Node. Bun and Deno imitate Node's modules, but lack some of V8's statistics and flags. */
 const isNode =
   typeof process === 'object' &&
   'getBuiltinModule' in process &&
@@ -60,8 +60,8 @@ export function heapTest(available?: number, allowed = Infinity): () => boolean 
   const residentMax = residentMaxOf(available, allowed);
   let lastMs = -Infinity;
   return () => {
-    // Asking the operating system takes as long as expanding a hundred states, so it is throttled. Fake timers don't
-    // affect `uptime`.
+    // Memory is measured at most every `heapTestMs`, because asking the operating system takes as long as expanding a
+    // hundred states. The time comes from `uptime`, which a test's fake timers don't affect.
     const nowMs = 1000 * process.uptime();
     if (nowMs < lastMs + heapTestMs) return false;
     lastMs = nowMs;
@@ -80,8 +80,8 @@ export function residentMaxOf(available = availableMemory(), allowed = Infinity)
 }
 
 /**
- * The most bytes that V8 has reserved for young objects so far. The current figure won't do, because it shrinks between
- * checks.
+ * The most bytes that V8 has reserved for young objects so far. The maximum is kept, because V8 shrinks that space
+ * between checks.
  */
 let youngBytesMax = 0;
 
@@ -90,7 +90,8 @@ function usedHeapShare(): number {
   const v8 = process.getBuiltinModule('node:v8');
   const { heap_size_limit: limit, used_heap_size: used } = v8.getHeapStatistics();
   const young = v8.getHeapSpaceStatistics().find(({ space_name: name }) => name === 'new_space');
-  // V8's limit includes the space for young objects: both of its halves, and half as much again for large ones.
+  // V8's heap limit includes the space for young objects, so subtract that: `new_space`, and half as much again for
+  // large young objects.
   youngBytesMax = Math.max(youngBytesMax, 1.5 * (young?.space_size ?? 0));
   return (used - (young?.space_used_size ?? 0)) / (limit - youngBytesMax);
 }
@@ -106,13 +107,14 @@ function collectGarbage(): void {
  */
 export function availableMemory(read = readIfPossible): number {
   const total = process.getBuiltinModule('node:os').totalmem();
-  // Without a limit, a value is 0, NaN or more than the machine has.
+  // Where no limit is set, these figures are 0, NaN or more than the machine has, so they don't lower the result.
   const limits = [process.constrainedMemory(), ...cgroupLimits(read)];
   return Math.min(total, ...limits.filter((limit) => limit > 0));
 }
 
 /**
- * The limits of the process's cgroup and of its ancestors. Node 20 reads only the former.
+ * The memory limits of the process's cgroup and of its ancestors. Node 20 itself only reads the limit of the process's
+ * own cgroup.
  *
  * A container may have its own cgroup mounted as the root. Then the longer paths don't exist.
  */
@@ -121,13 +123,13 @@ function cgroupLimits(read: (path: string) => string): readonly number[] {
   return groups.flatMap(([, controllers = '', path = '']) => {
     const isV1 = controllers.split(',').includes('memory');
     const names = path.split('/').filter((name) => name !== '');
-    // With "..", the process is outside the mounted tree.
+    // Skip cgroups that don't control memory, and paths with "..", which lie outside the mounted tree.
     if ((!isV1 && controllers !== '') || names.includes('..')) return [];
     const parts = [isV1 ? '/sys/fs/cgroup/memory' : '/sys/fs/cgroup', ...names];
     return parts.flatMap((_, index) => {
       const textOf = (file: string) => read([...parts.slice(0, index + 1), file].join('/'));
       if (!isV1) return [textOf('memory.max'), textOf('memory.high')].map(Number);
-      // This figure includes the ancestors that a container can't see.
+      // In cgroup v1, `hierarchical_memory_limit` also includes the limits of ancestors that a container can't see.
       const inherited = /^hierarchical_memory_limit (\d+)$/m.exec(textOf('memory.stat'))?.[1];
       return [textOf('memory.limit_in_bytes'), inherited].map(Number);
     });

@@ -7,12 +7,14 @@ import type { MachineNotes } from '../protocol/machine.ts';
 import { modelOf, type ModelChoices } from '../protocol/model.ts';
 import type { Abilities } from './plan.ts';
 
-/** How often a machine is checked again. An answer may lead to the next actor whose answer is missing. */
+/**
+ * A machine is checked again at most this often. An assumed answer may lead to the next actor whose answer is missing.
+ */
 const roundsMax = 5;
 
 /**
- * Makes the `revise` function of a check. It returns a model with examples of the answers that a result has found
- * missing.
+ * Makes the `revise` function of a check. If a result shows that the machine reads undeclared answers of its actors,
+ * that function returns a model with examples of these answers.
  *
  * @param notes - What the user has declared about the machine.
  */

@@ -12,7 +12,10 @@ import type { SearchName } from '../searches/outcome.ts';
 import type { Ledger, LedgerEntry, ResultNotes } from '../searches/ledger-entry.ts';
 import type { CheckOutcome } from './result.ts';
 
-/** The ledger of an outcome. If a search has run alone, no other can dismiss its violations, so these are confirmed. */
+/**
+ * The ledger of an outcome. An outcome without its own ledger comes from a search that ran alone. No other search can
+ * dismiss its violations, so these are confirmed here.
+ */
 export function ledgerOf(outcome: CheckOutcome): Ledger {
   if (outcome.ledger !== undefined) return outcome.ledger;
   const ledger = entriesOf(outcome, 'plain').map((one) => onGrid(one, outcome.model));
@@ -73,7 +76,8 @@ function scopeOf(outcome: CheckOutcome, { verdict, copiesMax }: PropertyResult):
     ...(copiesMax !== undefined && { copies: copiesMax }),
     ...(constrainedStates > 0 && model.protocol.constraint && { constraint: true }),
   };
-  // An empty scope would be a proof, so "in bounds" without a named limit counts as limited by a constraint.
+  // An empty scope would count as a proof. So if a property holds in bounds but no limit is known, the scope names the
+  // constraint.
   return isFullScope(scope) && verdict !== 'unknown' ? { constraint: true } : scope;
 }
 
@@ -86,8 +90,8 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
   const { property: name, by } = entry;
   const property = model.properties[name]!;
   if (!missesMoments(model, [property])) return entry;
-  // A counterexample lies within the constraint and the budgets, so a finer search within the same bounds can refute
-  // it.
+  // The scope of a suspected counterexample is the constraint and the budgets. So a search with shorter ticks can
+  // dismiss it without having to look beyond these.
   const ofRun: Scope = {
     ...(model.protocol.constraint && { constraint: true }),
     ...(model.budgets && { budgets: model.budgets }),
@@ -101,8 +105,8 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
     const needsLaterTimes = hasClocks(model) && trace!.cycle === undefined;
     const needsAllMoments = reliance === 'all moments';
     const violation = { trace, isShortest, needsAllMoments, needsLaterTimes };
-    // Without a horizon, only aging can show that time no longer changes anything. The climb also tests that with
-    // samples, so the entry is marked as sampled.
+    // A violation in a model with clocks but no horizon comes from aging or from the climb. Both only test with samples
+    // that later times change nothing, so the entry's grid is marked as sampled.
     const isSampled = hasClocks(model) && model.time.horizon === undefined;
     const grid = { ...(isSampled && { sampledAfterMs: 0 }), ...within.grid };
     return { ...suspicion, within: { ...within, grid }, violation };
@@ -157,8 +161,8 @@ function isStronglyFair(property: Property, kinds: readonly string[]): boolean {
 }
 
 /**
- * What a trace in whole ticks needs to be a real counterexample or witness: `nothing`, a `grid` that is fine enough, or
- * that it also is one at `all moments` between its ticks.
+ * What else must be true for a trace in whole ticks to be a real counterexample or witness: `nothing`, that its `grid`
+ * is fine enough, or that it also is one at `all moments` between its ticks.
  */
 function relianceOf(
   name: string,
@@ -171,7 +175,8 @@ function relianceOf(
   if (isTrap && drifts(model)) return 'grid';
   if (!hasClocks(model)) return 'nothing';
   const readers = timeReadersAfter(trace, name, property);
-  // With a horizon, a cycle may only exist because time has stopped there.
+  // With a horizon, a cycle may only exist because time has stopped at the horizon, so it must be confirmed for all
+  // moments.
   if (trace.cycle !== undefined && model.time.horizon !== undefined) return 'all moments';
   if (!readers.steps && !readers.property) return 'nothing';
   // A formula with `next` counts the ticks themselves as steps, so the moments between them don't matter.

@@ -1,7 +1,7 @@
 /**
  * The stages of every check: test the spec for mistakes, search, test what the search has seen for more mistakes,
- * derive the verdicts, and explain them. The command, `check`, `expectHolds`, the lab and the pages differ only in the
- * limits and the `Abilities` that they pass.
+ * derive the verdicts, and explain them. `faultline check`, the functions `check` and `expectHolds`, the lab and the
+ * generated pages differ only in the limits and the `Abilities` that they pass.
  */
 import type { VariableAudit, VariableFindings } from '../engine/audit/variable-audit.ts';
 import { savedClocksOf, watchSavedClocks } from '../engine/functions/saved-clock.ts';
@@ -19,11 +19,13 @@ import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
 import { withBoundOfBudgets, type CheckResult, type CheckOutcome, type Search } from './result.ts';
 
-/** The parts of a check that its caller supplies, because they differ between the command, the API and the lab. */
+/**
+ * The parts of a check that its caller supplies, because they differ between the command line, the library and the lab.
+ */
 export interface Abilities {
   /**
-   * The search to run, usually `chooseSearch(options)`. The lab loads fewer searches, and the command shows their
-   * progress.
+   * The search to run, usually `searchAsChosen`. The lab passes one that loads fewer searches, and `faultline check`
+   * one that shows their progress.
    */
   readonly search: Search;
   /**
@@ -42,7 +44,7 @@ export interface Abilities {
   readonly onConcluded?: ((result: CheckResult) => unknown) | undefined;
 }
 
-/** A result, and the same result with everything that a report needs. */
+/** The result of a check, and its explained form, which has everything that a report needs. */
 export interface FinishedPlan {
   readonly result: CheckResult;
   readonly explained: ExplainedCheck;
@@ -69,7 +71,7 @@ export function runPlan(
   return perform(stages());
 }
 
-/** Runs a check like {@link runPlan}, but doesn't explain the result. For a caller that may never show it. */
+/** Runs a check like {@link runPlan}, but doesn't explain the result. Use it if the result may never be shown. */
 export function runCheck(
   model: Model,
   options: AsyncCheckOptions,
@@ -95,7 +97,8 @@ function* decide(
     return yield* decide(skippingHardHistories(model, error), options, abilities);
   }
   const { outcome, variables } = searched;
-  // A result keeps the whole search in memory for its coverage. If memory is full, that leaves none for the next check.
+  // If memory has run out, the result gets no coverage. It would keep the whole search in memory to compute that, and
+  // leave none for the next check.
   const isFull =
     outcome.ending === 'bytesMax' && (options.bytesMax ?? options.isShortOfMemory) === undefined;
   const kept = isFull ? { ...outcome, measureCoverage: unknownCoverage } : outcome;

@@ -16,35 +16,48 @@ import type { ValueCount } from '../searches/value-counts.ts';
 export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   /** The worst verdict of all properties. Declared violations don't count. */
   readonly verdict: Verdict;
-  /**
-   * What kept growing until the check was stopped or chose a bound. Empty after any other check.
-   */
+  /** The values that kept growing until the check was stopped or chose a bound. Empty after any other check. */
   readonly growth: readonly Growth[];
-  /** How far random runs have raised numbers and lengths beyond the budgets or the bound that Faultline chose, the most often raised first. */
+  /**
+   * How far random runs have raised numbers and lengths beyond the budgets or the bound that Faultline chose, the most
+   * often raised first.
+   */
   readonly climbed?: readonly Pick<Growth, 'what' | 'most'>[];
   /** The two parts of the state with the most values, if a limit or an interrupt ended the search of a protocol. */
   readonly largest?: readonly ValueCount[];
   /**
-   * With `search: 'auto'`, what each search has done, unless the plain one ended in its first turn. The counts of the result
-   * are those of the search that came furthest.
+   * With `search: 'auto'`, what each search has done, unless the plain one ended in its first turn. The counts of the
+   * result are those of the search that came furthest.
    */
   readonly searches?: readonly SearchReport[];
   /** Present if `timeMax` has interrupted the check. */
   readonly isTimeUp?: true;
-  /** Present if the check has ended as at `statesMax` by itself, because no search had an end in sight. @internal */
+  /**
+   * Present if the check has given up because no search was likely to finish. Its `ending` is then `statesMax`.
+   *
+   * @internal
+   */
   readonly hasGivenUp?: true;
-  /** What has kept zones from a proof, if a change of the spec can remove it. @internal */
+  /** What has kept the zone search from a proof, if the user can remove it by changing the spec. @internal */
   readonly hindrance?: Hindrance;
-  /** The options that had no effect because of another, such as `workers`. Present only if there are some. */
+  /** The options, such as `workers`, that had no effect because of another option. Present only if there are some. */
   readonly unusedOptions?: readonly string[];
-  /** The doubts that only the audits and the search know. `doubtsAbout` lists all. @internal */
+  /**
+   * The doubts that the audits and the searches have raised. `doubtsAbout` adds those that follow from the result.
+   *
+   * @internal
+   */
   readonly audited?: readonly Doubt[];
-  /** For the last check of `checkFaultLevels`: the levels before it, and how many faults the model allows. @internal */
+  /**
+   * For the last check of `checkFaultLevels`: the results with fewer faults, and how many faults the model allows.
+   *
+   * @internal
+   */
   readonly faultLevels?: {
     readonly earlier: readonly FaultLevel[];
     readonly faultsPossible: number;
   };
-  /** Where the states come from, if the option `profile` asks for it. */
+  /** Which data causes the model's many states. Present if the option `profile` asks for it. */
   readonly profile?: StateProfile;
   /**
    * Which parts of the spec were exercised. It is computed on first access. Until then, the result keeps all
@@ -78,7 +91,7 @@ export interface CheckOutcome
       | 'unusedOptions'
       | 'faultLevels'
     > {
-  /** What the searches, and the choice among them, have left out. */
+  /** The doubts about behaviors that the searches have left out, such as those beyond a bound. */
   readonly doubts?: readonly Doubt[];
 }
 
@@ -96,7 +109,10 @@ export interface FaultLevel extends Pick<
   readonly broken: readonly string[];
 }
 
-/** Whether a result rests on budgets, and the climb has looked beyond them. It does so if Faultline has chosen them. */
+/**
+ * Whether Faultline has chosen budgets for a result. The sign is that its model has budgets and the climb has looked
+ * beyond them.
+ */
 export function hasChosenBudgets({
   model,
   climbed,
@@ -104,7 +120,7 @@ export function hasChosenBudgets({
   return model.budgets !== undefined && climbed !== undefined;
 }
 
-/** Whether a result passes within chosen budgets, and needs no bound on runs for that. */
+/** Whether a result is `holds in bounds` within budgets that Faultline has chosen, without any bound on runs. */
 export function passesByChosenBudgets(result: CheckResult): boolean {
   const hasBound = result.properties.some(
     ({ scope }) => (scope?.events ?? scope?.depth) !== undefined,
@@ -112,12 +128,15 @@ export function passesByChosenBudgets(result: CheckResult): boolean {
   return result.verdict === 'holds in bounds' && hasChosenBudgets(result) && !hasBound;
 }
 
-/** Adds the bound on runs that chosen budgets imply. Programs rely on `bound` after a pass of a model that keeps growing. */
+/**
+ * If a result holds within budgets that Faultline has chosen, this adds the bound on runs that they imply. Users'
+ * scripts expect `bound` whenever a model that keeps growing passes.
+ */
 export function withBoundOfBudgets(result: CheckResult): CheckResult {
   if (!passesByChosenBudgets(result)) return result;
   const { model, distinctStates: states } = result;
   const max = Math.min(...listBudgets(model.budgets).map((one) => one.max));
-  // A copy would compute the coverage.
+  // Change the result in place, because copying it would call its getter `coverage`, which is slow.
   return Object.assign(result, {
     bound: { counts: countedEventsOf(model), max, states, isChosen: true },
   });

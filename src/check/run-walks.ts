@@ -94,7 +94,7 @@ export interface LiveFigures {
   readonly outageMaxMs: number;
   /** For each `reachable` property, the number of runs that have reached it. */
   readonly goals: Readonly<Record<string, number>>;
-  /** Sentences on signs that the runs check less than intended, such as a misspelled key. */
+  /** Warnings, as sentences, that the runs may check less than intended, for example because of a misspelled key. */
   readonly doubts: readonly string[];
 }
 
@@ -165,7 +165,7 @@ export function runWalks(
   return perform(stages(model));
 }
 
-/** The result of walks, and what the audits need of them. */
+/** The result of random walks, with the data that the audit of the spec reads. */
 interface WalkOutcome extends Pick<
   CheckOutcome,
   | 'model'
@@ -197,8 +197,8 @@ function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcom
     onProgress?.(run.progress());
     yield* wait(pause?.());
   }
-  // The walks may have merged states that a chart can tell apart. That is known now, so a second attempt keeps them
-  // apart.
+  // If a chart has turned out to read the order in which it entered its states, the walks may have merged states that
+  // it can tell apart. So they are repeated, and now keep such states apart.
   if (run.isOutdated && signal?.aborted !== true) return yield* takeWalks(model, options);
   const replay = run.replayFindings();
   while (replay.next().done !== true) if (isPauseDue?.() !== false) yield* wait(pause?.());
@@ -216,7 +216,7 @@ class WalkRun {
   readonly #walked: WalkedModel;
   readonly #options: AsyncWalkOptions;
   readonly #seed: number;
-  /** The traces of the findings, by the index of their property. */
+  /** The counterexamples and witnesses that the walks have found, by the index of their property. */
   readonly #traces = new Map<number, Trace>();
   #isInterrupted = false;
 
@@ -245,13 +245,19 @@ class WalkRun {
     return this.walk.progress();
   }
 
-  /** Whether a chart has turned out to read the order in which it entered its states. */
+  /**
+   * Whether the walks must be repeated, because a chart has turned out to read the order in which it entered its
+   * states.
+   */
   get isOutdated(): boolean {
     const { processes, monitors } = this.#walked.system.stateSlots;
     return [...processes, ...monitors].some(({ isOutdated }) => isOutdated);
   }
 
-  /** Makes the trace of each finding. After a signal, it stops shortening them, and leaves out long runs. */
+  /**
+   * Replays each counterexample and witness of the walks into a trace. Once the caller has aborted, it stops shortening
+   * the traces, and skips the long ones.
+   */
   *replayFindings(): Pausable<void> {
     const isOver = () => {
       this.#isInterrupted ||= this.#options.signal?.aborted === true;
@@ -289,7 +295,7 @@ class WalkRun {
       ending: result.ending,
       isRandom: true,
       takenActions: () => this.walk.takenActions().map((action) => system.action(action)),
-      // Each step may have found a new state.
+      // Walks don't count distinct states, so this is an estimate that assumes a new state at each step.
       distinctStates: result.steps + 1,
       knownSteps: [{ tables: system.stateSlots, isExplored: false, properties: names }],
       assumed: system.assumed,
@@ -360,7 +366,7 @@ export function requireLimits(
 ): void {
   for (const [name, value] of Object.entries(limits)) {
     const isWeight = name === 'faultWeight';
-    // Walks without end can be interrupted.
+    // Walks accept `Infinity` as a limit, because the caller can interrupt them.
     const isCount = Number.isInteger(value) || (value === Infinity && least === 0);
     if (isWeight ? Number.isFinite(value) && value >= 0 : isCount && value >= least) continue;
     throw new FaultlineError(

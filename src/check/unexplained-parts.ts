@@ -9,25 +9,26 @@ import { neighborsOf, type Model } from '../protocol/model.ts';
 import { CheckRun } from './check-run.ts';
 import { withDefaultHorizon } from '../engine/system/time/horizon.ts';
 
-/** Unexercised parts that the chosen parameters don't explain. */
+/** The unexercised parts of the charts that short searches with other parameters haven't exercised either. */
 export interface UnexplainedParts {
   readonly parts: readonly CoverageItem[];
   /**
-   * False if the searches with other parameters were cut short or failed. Some of `parts` may then be turned off, too.
+   * False if the searches with other parameters were cut short or failed. Some of `parts` may then only be turned off
+   * by the chosen parameters.
    */
   readonly isCertain: boolean;
 }
 
 /**
- * The most states of one search with other parameters. With the limits on local steps, it keeps the delay below about
- * half a second.
+ * A search with other parameters stops at this many states. Together with the limits on local steps, this keeps all
+ * these searches below about half a second.
  */
 const statesMax = 20_000;
 
-/** The most local steps of one search with other parameters. */
+/** A search with other parameters stops once it has computed this many local steps. */
 const localStepsMax = 1500;
 
-/** The most local steps of all searches with other parameters together. */
+/** No further search with other parameters starts once all of them together have computed this many local steps. */
 const totalStepsMax = 6000;
 
 /** A search's limits are tested after expanding this many states. */
@@ -42,8 +43,8 @@ export function withoutTurnedOff(
   { model, localSteps, zones }: Pick<SearchResult, 'model' | 'localSteps' | 'zones'>,
   parts: readonly CoverageItem[],
 ): UnexplainedParts {
-  // Skip the searches with other parameters if they would only hit their limits. An uncertain summary names only
-  // durable keys, so those are still checked.
+  // Skip the searches with other parameters if they would only hit their limits. They still run if a durable key is
+  // unexercised, because a summary names such keys even if the result is uncertain.
   const isEndless = (zones?.counters.length ?? 0) > 0 && Object.keys(model.parameters).length > 0;
   if ((isEndless || localSteps > localStepsMax) && parts.every(({ kind }) => kind !== 'durable'))
     return { parts, isCertain: false };
@@ -77,7 +78,8 @@ function search(model: Model) {
       return { items: measureCoverage().items, isExplored, localSteps };
     });
   } catch (error) {
-    // Only a check that the user runs with these parameters should report this error in the spec.
+    // An error in the spec with other parameters is ignored here. Only a check that the user runs with them should
+    // report it.
     if (!(error instanceof FaultlineError)) throw error;
     return { items: [], isExplored: false, localSteps: run?.system.localSteps ?? 0 };
   }

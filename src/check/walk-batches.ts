@@ -49,8 +49,8 @@ interface Batch {
 type Variables = Pick<Abilities, 'variables'>;
 
 /**
- * Takes the walks of all batches, until one finds an unexpected violation. A batch that finds something new runs again
- * in this process, for its traces.
+ * Takes the walks of all batches, until one finds an unexpected violation. A batch that changes a property's result
+ * runs again in this process, because a worker sends no traces.
  */
 export async function walkInBatches(
   model: Model,
@@ -93,7 +93,8 @@ export async function walkInBatches(
   };
   try {
     let batch = nextBatch();
-    // The pool starts no job after a signal, and the result needs at least the names of the properties.
+    // If the caller has already aborted, the pool starts no job. A batch then runs here, because the result needs at
+    // least the names of the properties.
     const opening = (await first()) ?? (await walkBatch(model, optionsOf({}), abilities));
     total = opening.result;
     for (const action of opening.summary.actions) actions.add(action);
@@ -196,8 +197,8 @@ function withLostNews(total: WalkResult, batch: WalkSummary): WalkResult {
 }
 
 /**
- * The kinds of doubts that report something that a walk has seen. All other kinds report something that no walk has
- * seen.
+ * The kinds of doubts that report something that a walk has seen, such as a real date. All other kinds report that no
+ * walk has seen something.
  */
 const aboutEvents: readonly Doubt['kind'][] = [
   'assumed',

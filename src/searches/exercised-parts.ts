@@ -51,12 +51,13 @@ export interface SpecCoverage {
   /** Whether every reachable state was explored. */
   readonly complete: boolean;
   /**
-   * Roles, states, transitions, messages, stimuli, timers, faults, durable keys, observations and premises, in this
-   * order.
+   * The parts of the spec: roles, states, transitions, messages, stimuli, timers, faults, durable keys, observations
+   * and premises, in this order.
    */
   readonly items: readonly CoverageItem[];
   /**
-   * The functions `stimuli` that never offered an event, or read a key that never exists. Missing if there are none.
+   * The roles' `stimuli` functions that never offered an event, or read a key that never exists. Missing if there are
+   * none.
    */
   readonly unoffered?: readonly UnofferedStimuli[];
 }
@@ -84,24 +85,24 @@ export interface CoverageItem {
 
 /** The kinds of parts that a check can exercise. */
 export type CoverageKind =
-  /** Exercised if a process has the role. */
+  /** A role is exercised if a process has it. */
   | 'role'
-  /** Exercised if a chart enters the state. */
+  /** A state is exercised if a chart enters it. */
   | 'state'
-  /** Exercised if the transition is taken. Each guarded alternative is a transition of its own. */
+  /** A transition is exercised if it is taken. Each guarded alternative is a transition of its own. */
   | 'transition'
-  /** Exercised if a message of this type is delivered to the role. */
+  /** A type of message is exercised if such a message is delivered to the role. */
   | 'message'
   | 'stimulus'
-  /** Exercised if the timer fires. */
+  /** A timer is exercised if it fires. */
   | 'timer'
-  /** Exercised if the declared fault occurs. */
+  /** A declared fault is exercised if it occurs. */
   | 'fault'
-  /** A durable key that the first context lacks. Exercised if the chart ever sets it. */
+  /** A durable key that the initial context lacks. It is exercised if the chart ever sets it. */
   | 'durable'
-  /** Exercised if a process makes an observation that the monitor listens to. The role is the monitor's name. */
+  /** An observation that a monitor listens to is exercised if a process makes it. The role is the monitor's name. */
   | 'observation'
-  /** Exercised if the premise of a property, or the condition of a `reachable` property, is ever true. */
+  /** A property's premise, or the condition of a `reachable` property, is exercised if it is ever true. */
   | 'premise';
 
 /** The check whose coverage {@link specCoverage} measures. */
@@ -116,8 +117,8 @@ export interface CheckedFor {
    */
   readonly onState: (state: number) => void;
   /**
-   * Present under symmetry, where each stored state stands for its permutations. They all exercise the same parts of
-   * each role.
+   * The symmetry reduction, if the search has used one. Each stored state then stands for its permutations, which all
+   * exercise the same parts of each role.
    */
   readonly canonicalForm?: CanonicalForm | undefined;
 }
@@ -139,8 +140,8 @@ export function specCoverage(
       try {
         return isEver(search.store, finds as StateTest, onState);
       } catch (error) {
-        // The premise has too many permutations. That can only happen for a liveness property, which symmetry leaves
-        // undecided.
+        // With symmetry, a premise may have too many permutations to test, so it is unknown whether it is ever true.
+        // That only happens for a liveness property, which symmetry leaves undecided anyway.
         if (error instanceof FaultlineError && error.code === 'FL404') return undefined;
         throw error;
       }
@@ -150,7 +151,7 @@ export function specCoverage(
 
 /** What `coverageOfSearch` needs to know about the states and steps of a search. */
 interface Covered extends Omit<CheckedFor, 'onState'> {
-  /** Marks the parts that the steps of the search exercise. */
+  /** Marks in `log` the parts of the spec that the steps of the search exercise. */
   readonly markMoves: (log: CoverageLog) => void;
   /** Whether the premise of a property is true in some state of the search. Undefined if that is unknown. */
   readonly isEver: (name: string, holds: Premise['holds']) => boolean | undefined;
@@ -201,7 +202,8 @@ function premisesIn(system: System, states: readonly Int32Array[]): readonly Cov
         const isTrue = states.some((words) => test(words, 0));
         return isTrue ? ({ kind: 'premise', role: null, name: `${name}${part}` } as const) : [];
       } catch (error) {
-        // A check may have decided this property before it got to these states.
+        // A premise that throws on this trace is skipped: the check may have decided its property before it got to
+        // these states.
         if (error instanceof FaultlineError) return [];
         throw error;
       }
@@ -235,8 +237,8 @@ function sorted(items: readonly CoverageItem[]): readonly CoverageItem[] {
 }
 
 /**
- * Finds the parts that steps have exercised. Most follow from the tables that the search has filled. Others,
- * such as faults with a limited budget, need a second look at the states.
+ * Marks the parts of the spec that the steps of a search have exercised. Most follow from the search's tables of
+ * computed steps. Others, such as faults with a limited budget, need a second look at the states.
  *
  * Cost: one pass over the tables. If some parts remain open, one expansion of each state until all are found.
  */
@@ -245,7 +247,10 @@ function markMoves(system: System, search: BreadthFirst, log: CoverageLog): void
   if (open.length > 0) markTaken(search, log, open);
 }
 
-/** Declares the parts of the charts and the faults, and marks those that first steps exercise. */
+/**
+ * Adds the roles, the parts of their charts and the faults to the log, and marks the parts that processes exercise as
+ * they start.
+ */
 function markStarts(system: System, log: CoverageLog): void {
   const { model, processes } = system.stateSlots;
   declareRoles(model, log);
@@ -289,13 +294,16 @@ function declareFaults(model: Model, log: CoverageLog): void {
  */
 const anyValue = -1;
 
-/** A move in the tables that the search may never have taken, and the parts of the spec that it would exercise. */
+/** A step that the search has computed but may never have taken, and the parts of the spec that it would exercise. */
 interface UncertainMove {
   readonly move: KnownMove;
   readonly marks: readonly CoverageMark[];
 }
 
-/** For each slot and each of its values, 1 if an expanded state has the value. */
+/**
+ * For each slot (a part of the state, such as one process) and each of its values: 1 if a state that the search has
+ * expanded has that value.
+ */
 function expandedValues(system: System, { store, expandedCount }: Explored): readonly Uint8Array[] {
   const { slotCount, wordOf, shiftOf, maskOf } = store.layout;
   const values = Array.from(
@@ -320,7 +328,8 @@ function markCertain(
   log: CoverageLog,
   search: BreadthFirst,
 ): readonly UncertainMove[] {
-  // The tables also have moves that were never taken: those of unexpanded states, and those that would exceed a bound.
+  // The search's tables also have steps that it never took: those of unexpanded states, and those that would exceed a
+  // bound. Such steps must not count as exercised.
   const { hasProbedBorder, explored, cheapest } = search;
   const expanded = hasProbedBorder ? expandedValues(system, explored) : undefined;
   const raised = cheapest && expandedValues(system, { ...explored, expandedCount: cheapest.start });
@@ -332,7 +341,8 @@ function markCertain(
     (slot, value, id, isCertain) => {
       if (expanded?.[slot]?.[value] === 0) return false;
       if (cheapest?.isCounted(id) === true && raised![slot]?.[value] !== 1) return false;
-      // Outside processes, the marks depend only on the action, and a channel can have a million values.
+      // A step of the network or the environment exercises the same parts in every state. So list its action only once,
+      // because a channel can have a million values.
       if (slot >= processCount && !isCertain) {
         if (listed.has(id)) return false;
         listed.add(id);
@@ -355,24 +365,27 @@ function markCertain(
   });
 }
 
-/** The parts of the spec that a group of similar moves exercises, and whether they are already marked in the log. */
+/** The parts of the spec that a group of similar steps exercises, and whether they are already marked as exercised. */
 interface Exercise {
   readonly marks: readonly CoverageMark[];
-  /** The state of the process before the first move of this group. `step` is the local step of that move. */
+  /** The state of the process before the first step of this group. `step` is that local step. */
   readonly state: LocalState | undefined;
   readonly step: LocalStep | undefined;
   isMarked: boolean;
 }
 
-/** Groups moves by the parts of the spec that they exercise, because millions of moves exercise the same few parts. */
+/**
+ * Groups the computed steps by the parts of the spec that they exercise, because millions of steps exercise the same
+ * few parts.
+ */
 class Exercises {
   readonly all: Exercise[] = [];
   readonly #system: System;
-  /** For each action, the indices in `all` of the latest groups of moves with that action. */
+  /** For each action, the indices in `all` of the latest groups of steps with that action. */
   readonly #ofAction: number[][] = [];
   /**
-   * The index in `all` for a local state and an action. It is cached, because the same step occurs with many different
-   * inboxes.
+   * Caches the group of a step, as its index in `all`, by local state and action. The same step occurs with many
+   * different inboxes.
    */
   readonly #known = new PairMap();
 
@@ -388,7 +401,8 @@ class Exercises {
     const local = locals.table[value]!;
     let index = this.#known.get(local, id);
     if (index === absent) {
-      // The marks of a stimulus don't depend on the state, whose objects may have to be made again.
+      // A stimulus exercises the same parts whatever the state is, so the state isn't read. That could mean building
+      // its objects again.
       const isStimulus = this.#system.action(id).kind === 'stimulus';
       const state = isStimulus ? undefined : process.local(local).state;
       index = this.#indexOf({ slot, value, id }, state, this.#system.stepOf(id, value));
@@ -409,17 +423,21 @@ class Exercises {
       return step?.visited === other.step?.visited && lookAlike(state, other.state);
     });
     if (known !== undefined) return known;
-    // A chart with many states has many different steps, so only the latest are compared.
+    // Forget the oldest group of this action: a chart with many states has too many different steps to compare with
+    // all.
     if (indices.length === comparedMax) indices.shift();
     indices.push(this.all.length);
     return this.all.push({ marks: marksIn(this.#system, move), state, step, isMarked: false }) - 1;
   }
 }
 
-/** A new move is compared with at most this many earlier groups of moves with the same action. */
+/** To find its group, a new step is compared with at most this many earlier groups of steps with the same action. */
 const comparedMax = 16;
 
-/** Whether two states are equal as far as {@link marksOf} reads them. */
+/**
+ * Whether two local states have the same status, active states and timers, which is all that {@link marksOf} reads of
+ * them.
+ */
 function lookAlike(one: LocalState | undefined, other: LocalState | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
   return (
@@ -438,12 +456,12 @@ function isSettled({ marks }: Pick<UncertainMove, 'marks'>, log: CoverageLog): b
 }
 
 /**
- * Expands the states again, to find out which of the uncertain moves were taken. It stops once all their parts are
- * exercised.
+ * Expands the states again, to find out which of the `open` steps, which the search has computed, it has really taken.
+ * It stops once all their parts are exercised.
  */
 function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly UncertainMove[]): void {
   const waiting = byAction(open);
-  // Many moves share one list of marks.
+  // A set of the lists of unexercised parts stays small, because many steps share one list.
   let unsettled = new Set(open.map(({ marks }) => marks));
   const { cheapest, explored } = search;
   for (const { state, slots, steps } of expandedAgain(explored)) {
@@ -460,7 +478,7 @@ function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly Uncert
   }
 }
 
-/** The uncertain moves of one action in one slot, by the value of the slot in which each move is possible. */
+/** The steps of one action that the search may never have taken, by the value that `slot` must have for each step. */
 interface MovePlaces {
   readonly slot: number;
   readonly byValue: Map<number, UncertainMove>;
@@ -480,8 +498,8 @@ function byAction(open: readonly UncertainMove[]): ReadonlyMap<number, readonly 
 }
 
 /**
- * Adds the timers and durable keys that a declaration names but its chart doesn't show. The chart may create them while
- * it runs, or the names may be misspelled.
+ * Adds the timers and durable keys that the spec names, but that aren't visible in the role's chart. The chart may
+ * create them while it runs. Otherwise they stay unexercised, which reveals a misspelled name.
  */
 function markNames(system: System, log: CoverageLog): void {
   const { processes, model } = system.stateSlots;
@@ -511,7 +529,9 @@ function markNames(system: System, log: CoverageLog): void {
   }
 }
 
-/** Finds the observations that monitors listen to and no process makes: their names may be misspelled. */
+/**
+ * Adds the observations that monitors listen to, and marks those that some process makes. The others may be misspelled.
+ */
 function markObservations(system: System, log: CoverageLog): void {
   for (const { declaration, observedTypes } of system.stateSlots.monitors) {
     for (const name of declaration.chart.events as readonly string[]) {
@@ -523,7 +543,8 @@ function markObservations(system: System, log: CoverageLog): void {
 }
 
 /**
- * Finds the properties whose premise, or whose condition if they are `reachable`, is true in no state.
+ * Adds the premise of each property and the condition of each `reachable` property, and marks those that are true in
+ * some state.
  *
  * Cost: one evaluation per state until a premise is true.
  */
@@ -563,9 +584,9 @@ export interface CoverageMark {
   readonly name: string;
   /** The state in which a message is received. */
   readonly state?: string;
-  /** Whether the state handles the message. A final state counts as handling it. */
+  /** Whether the receiver's state has a transition for the message. A final state counts as having one. */
   readonly isHandled?: boolean;
-  /** The event type that a timer or an actor sends. */
+  /** The type of the event that a timer or an actor sends in this step, so that it isn't mistaken for a message. */
   readonly event?: string;
 }
 
@@ -579,10 +600,10 @@ interface Entry {
 /** The parts of a spec, with those that have been exercised. */
 export class CoverageLog {
   readonly #entries = new Map<string, Entry>();
-  /** The keys of the parts that were exercised without being declared. */
+  /** The keys of the parts that `mark` has met although `declare` had not added them. */
   readonly #discovered = new Set<string>();
 
-  /** Adds a part that can be exercised. */
+  /** Adds a part of the spec to the log, as not yet exercised. */
   declare(item: Omit<CoverageItem, 'exercised' | 'states'>): void {
     const key = partKey(item);
     if (this.#entries.has(key)) return;
@@ -619,7 +640,9 @@ export class CoverageLog {
     if (this.#entries.get(key)?.exercised === false) this.#entries.delete(key);
   }
 
-  /** Whether a part is already marked. */
+  /**
+   * Whether the log already has a part as exercised. For a message, that includes the state in which it is received.
+   */
   has(mark: CoverageMark): boolean {
     const entry = this.#entries.get(partKey(mark));
     if (entry?.exercised !== true) return false;
@@ -631,8 +654,8 @@ export class CoverageLog {
   }
 
   /**
-   * All parts: those that were declared, in that order, and then the others by name. The order in which steps are
-   * found differs after a checkpoint.
+   * All parts of the spec: the declared ones in their order, and then the others by name. These are sorted, because a
+   * search that resumes from a checkpoint finds them in another order.
    */
   items(): readonly CoverageItem[] {
     const declared = [...this.#entries.keys()].filter((key) => !this.#discovered.has(key));
@@ -659,12 +682,12 @@ export function partKey({
   return JSON.stringify([kind, role, name]);
 }
 
-/** The parts of the spec that a move exercises. */
+/** The parts of the spec that a computed step exercises: the action `id`, taken while `slot` has `value`. */
 export function marksIn(
   system: System,
   { slot, value, id }: Pick<KnownMove, 'slot' | 'value' | 'id'>,
 ): readonly CoverageMark[] {
-  // Undefined for a slot of the network or the environment.
+  // There is no process if the slot belongs to the network or the environment.
   const process = system.stateSlots.processes[slot];
   const state = process?.local(system.stateSlots.pair(slot, value).local).state;
   const step = process && system.stepOf(id, value);
@@ -678,7 +701,7 @@ export function declareParts({ stateSlots }: System, log: CoverageLog): void {
       const guard: unknown = transition?.guard;
       log.declare({ kind, role, name, ...(guard !== undefined && { guard: guardText(guard) }) });
     }
-    // A stimulus of one process is not a message for the other processes of its role.
+    // An event that is a stimulus of any process of the role isn't listed as a message of that role.
     const alike = stateSlots.processes.filter(({ declaration }) => declaration.role === role);
     const given = new Set(alike.flatMap(({ stimuli }) => stimuli.map(({ event }) => event.type)));
     for (const name of given) log.declare({ kind: 'stimulus', role, name });

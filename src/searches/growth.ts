@@ -24,15 +24,18 @@ import { sourceNameOf } from '../engine/system/sources.ts';
 export interface Growth {
   /** The name of the value for a report, such as `receipt of queue` or `messages to worker`. */
   readonly what: string;
-  /** The largest value: a number, or the length of a list or record. */
+  /** The highest that the growing value got: a number, or the length of a list or record. */
   readonly most: number;
   /** A suggested field of `defineProtocol` that would limit the growth, such as `eventsMax: 4`. */
   readonly bound: string;
   /** If the growing value counts messages: a stimulus without a limit that sends them, such as `want of client`. */
   readonly stimulus?: string;
-  /** Present for messages that need no bound, because the covering search handles any number of them. */
+  /**
+   * Present if the growing value counts messages that need no bound, because the covering search handles any number of
+   * them.
+   */
   readonly isCoverable?: true;
-  /** Present if the value is or contains a Set with equal items. `most` is then the size of that Set. */
+  /** Present if the growing value is or contains a Set with equal items. `most` is then the size of that Set. */
   readonly hasEqualItems?: true;
 }
 
@@ -40,7 +43,7 @@ export interface Growth {
 export interface ConfirmedGrowth {
   /** The name of the value for a report, such as `request of form` or `messages to worker`. */
   readonly what: string;
-  /** The highest value that any of the runs has reached. */
+  /** The highest number or length that the growing value has reached in any of the random runs. */
   readonly most: number;
   /** True if only the number of messages in flight is known to grow. */
   readonly isOfMessages: boolean;
@@ -79,7 +82,7 @@ export interface GrowthProbe {
   readonly growth: ConfirmedGrowth | undefined;
   /** The value that keeps growing, or has risen so often that it probably does. */
   readonly risen: ConfirmedGrowth | undefined;
-  /** Whether a value is high and still rising, so that an answer is near. */
+  /** Whether a value is high and still rising, so that the runs will soon tell whether it keeps growing. */
   readonly isRising: boolean;
   readonly isDone: boolean;
   advance(work: number): void;
@@ -94,24 +97,24 @@ export type StartGrowthProbe = (
   options: { readonly field?: string; readonly eventsMax?: number },
 ) => GrowthProbe;
 
-/** A value that has reached a new maximum this many times may grow forever. */
+/** A value is suspected of growing forever once it has reached a new maximum this many times in a search. */
 const recordsMin = 6;
 /**
- * The work that may be spent to confirm growth for one report: when a limit has ended the search, while it is running,
- * and after Ctrl-C. This work can't be interrupted, and a later report continues it.
+ * The work that one report may spend on confirming that values keep growing: after a limit has ended the search, while
+ * the search is running, and after Ctrl-C. This work can't be interrupted, and a later report continues it.
  */
 const hintWork = { limit: 800_000, running: 200_000, interrupted: 80_000 };
-/** A value is taken to have a ceiling if random runs aren't still raising it after this much work. */
+/** A value is taken to have a maximum if random runs have stopped raising it after this much work. */
 const ceilingWork = 100_000;
 /**
- * The lowest bound on timeouts and stimuli with which a check passes if it chose the bound itself. Ten of eleven real
- * bugs that we tried fit into it.
+ * If Faultline has chosen a bound on timeouts and stimuli, it must be at least this high for `holds in bounds`. Ten of
+ * eleven real bugs that we tried need no more.
  */
 export const eventsMin = 4;
 
 /**
- * The `eventsMax` to suggest if the user has chosen the search with an option. It leaves room for the longest wait, and
- * for the events that lead to it.
+ * The `eventsMax` to suggest for a value that keeps growing, if an option has chosen the search. It leaves room for the
+ * ticks of the longest delay, and for the events that lead to it.
  */
 function boundFor(stateSlots: StateSlots): string {
   return `eventsMax: ${eventsMin + Math.ceil(longestWaitIn(stateSlots)?.ticks ?? 0)}`;
@@ -149,7 +152,10 @@ export function growthUntil(
   return [...sets, ...others];
 }
 
-/** Describes growth that a climb has confirmed. It suggests the budgets or the bound that the check has completed. */
+/**
+ * Turns growth that a climb has confirmed into an entry of a result's `growth`. As the way to stop that growth, it
+ * suggests `limit`: the budgets or the bound within which the check has covered all runs.
+ */
 export function growthOf(
   { what, most }: ConfirmedGrowth,
   limit: Pick<Scope, 'budgets' | 'events'>,
@@ -159,12 +165,18 @@ export function growthOf(
   return { what, most, bound };
 }
 
-/** Whether a name stands for the number of messages in flight to a role. */
+/**
+ * Whether the name of a growing value, such as `messages to worker`, stands for the number of messages in flight to a
+ * role.
+ */
 export function isMessageCount(what: string): boolean {
   return what.startsWith('messages to ');
 }
 
-/** Whether a number, a list or an inbox has begun to rise, so that a `Climb` is worth its time. */
+/**
+ * Whether a number, a list or an inbox has begun to rise in a search's states, so that a climb should test if it keeps
+ * growing.
+ */
 export function mayGrow(stateSlots: StateSlots): boolean {
   return risingIn(stateSlots, recordsMin / 2).length > 0;
 }
@@ -174,7 +186,8 @@ function risingIn(
   stateSlots: StateSlots,
   often = recordsMin,
 ): readonly (readonly [what: string, sizes: Sizes])[] {
-  // A list of processes, or a message from each, grows up to their number and then no more.
+  // A size up to the number of processes is no sign of growth: a list of processes, or a message from each, gets that
+  // large.
   const usual = stateSlots.processes.length;
   const sizes = new Map<string, Sizes>();
   for (const { what, size } of sizesIn(stateSlots)) {
@@ -200,8 +213,8 @@ function risingIn(
 }
 
 /**
- * Continues the climb for a value, as far as the budget allows. If no time is left, it is enough that the value has
- * risen far.
+ * Whether a climb confirms that a value keeps growing. It continues the value's climb for at most `budget.work`. After
+ * an interrupt (`budget.isLast`), it is enough that the value has risen far.
  */
 function isConfirmed(
   { model }: StateSlots,
@@ -221,8 +234,8 @@ function isConfirmed(
 }
 
 /**
- * For each model and each name of a value, the running climb, or whether it has confirmed growth. A running check asks
- * repeatedly.
+ * For each model and each name of a value: its running climb, or whether that climb has confirmed growth. They are
+ * cached, because a running check asks repeatedly.
  */
 const climbs = new WeakMap<Model, Map<string, GrowthProbe | boolean>>();
 
@@ -311,7 +324,7 @@ function causeOf(what: string, { model, processes }: StateSlots): Pick<Growth, '
 interface Sizes {
   seen: number;
   records: number;
-  /** The number of values seen when the maximum was reached. */
+  /** How many sizes had been seen (`seen`) when the current maximum was reached. */
   lastRecord: number;
   most: number;
 }
@@ -320,7 +333,8 @@ interface Sizes {
 function* sizesIn(stateSlots: StateSlots): Generator<SizedPart> {
   const { model, tables, processes, channels, inboxes } = stateSlots;
   for (const { name, slot } of chartsIn(stateSlots)) {
-    // In a network with the order `set`, an inbox grows only as far as there are different messages.
+    // Inboxes are skipped in a network with the order `set`: they hold no copies, so they only grow if the messages
+    // differ.
     const mayAddCopies = slot < processes.length && model.network.order !== 'set';
     for (const inbox of mayAddCopies ? partsIn(stateSlots, slot, 'inboxes') : [])
       yield { what: `messages to ${name}`, size: inboxes.items(inbox).length };
@@ -335,7 +349,7 @@ function* sizesIn(stateSlots: StateSlots): Generator<SizedPart> {
 
 function* sizesOf(owner: string, context: FoundContext): Generator<SizedPart> {
   for (const [key, value] of Object.entries(context)) {
-    // A stored time doesn't count as growth, because it ages or ends at the horizon.
+    // A stored time doesn't count as growth, because aging or the horizon keeps its values finite.
     if (typeof value !== 'number' || sinceStart(value) === undefined)
       yield { what: `${key} of ${owner}`, size: sizeOf(value) };
   }

@@ -1,4 +1,7 @@
-/** What a search can report to the ledger of a check. `judge` in `check/ledger.ts` derives each verdict from these entries. */
+/**
+ * What a search can report to the ledger of a check. `judge` in `check/ledger.ts` derives each verdict from these
+ * entries.
+ */
 import type { StartedWait } from '../engine/system/time/clock-reads.ts';
 import type { EarlyEnding, SearchName } from './outcome.ts';
 import type { PropertyResult, Scope } from '../engine/verdict/verdict.ts';
@@ -11,7 +14,10 @@ export type LedgerEntry =
   | NoRun
   | Suspicion
   | Undecided
-  /** A search that was due couldn't finish. `by` is the caller's limit, or `work` if the search gave up by itself. */
+  /**
+   * A search that the check needed couldn't finish. `by` is the caller's limit, or `work` if the search gave up by
+   * itself.
+   */
   | { readonly kind: 'stopped'; readonly by: EarlyEnding | 'work' }
   | { readonly kind: 'fact'; readonly fact: LedgerFact };
 
@@ -24,7 +30,7 @@ interface Claim {
 /** A counterexample or a witness that was replayed. */
 export interface FoundRun extends Claim {
   readonly kind: 'run';
-  /** Undefined if the last search has confirmed that a `reachable` property has no witness. */
+  /** The counterexample or witness. Undefined if the entry confirms that a `reachable` property has no witness. */
   readonly trace: Trace | undefined;
   readonly isShortest: boolean;
 }
@@ -33,9 +39,15 @@ export interface FoundRun extends Claim {
 export interface NoRun extends Claim {
   readonly kind: 'no run';
   readonly within: Scope;
-  /** The limits of the scope that Faultline has chosen. They must be large enough. The user's own limits always are. */
+  /**
+   * Which limits of the scope Faultline has chosen, and not the user. Only these must reach a minimum for
+   * `holds in bounds`.
+   */
   readonly chosen?: readonly (keyof Scope)[];
-  /** Present if Faultline has chosen budgets for work: their sources, the budget of each, and the lowest that passes. */
+  /**
+   * Present if Faultline has chosen budgets: the stimuli and timers that it has limited, their budget (`max`), and the
+   * lowest budget that allows `holds in bounds` (`least`).
+   */
   readonly budget?: {
     readonly sources: readonly WorkSource[];
     readonly max: number;
@@ -44,28 +56,39 @@ export interface NoRun extends Claim {
   readonly notes?: ResultNotes;
 }
 
-/** A reason not to pass a property. A search that covers `within` and finds no run dismisses it. */
+/**
+ * A sign of a violation that keeps a property from passing. A search that covers the scope `within` and finds no
+ * counterexample dismisses it.
+ */
 export interface Suspicion extends Claim {
   readonly kind: 'suspicion';
   readonly within: Scope;
-  /** Present if the property is violated on the grid of `within`, but may hold between or after its moments. */
+  /**
+   * Present if the property is violated at the moments that `within` covers, but may hold once steps can happen between
+   * or after these moments.
+   */
   readonly violation?: GridViolation;
-  /** Present if the suspected run needs a counter to reach this value. It then only keeps a chosen limit from passing. */
+  /**
+   * Present if the suspected run needs a counter to reach this value. The suspicion then only matters if Faultline, and
+   * not the user, has limited the scope.
+   */
   readonly behind?: number;
   readonly notes?: ResultNotes;
 }
 
 /** A cycle, a deadlock, a trap or an unreached goal that a search in ticks has found. */
 export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
-  /** Whether it is only a violation if no moment between two ticks undoes it, as with an unreached goal. */
+  /**
+   * Whether a step between two ticks could undo the violation, as it could reach a goal that whole ticks never reach.
+   */
   readonly needsAllMoments: boolean;
-  /** Whether it claims that nothing happens after a horizon either, which only samples of later times have tested. */
+  /** Whether the violation also claims that nothing happens at any later time, which was only tested with samples. */
   readonly needsLaterTimes?: boolean;
 }
 
 /**
- * A search has visited all of `within`, and still can't decide the property. So the property doesn't pass in a smaller
- * scope either.
+ * A search has visited all states in the scope `within`, and still can't decide the property. So the property doesn't
+ * hold in bounds in a smaller scope either.
  */
 export interface Undecided extends Claim {
   readonly kind: 'undecided';
@@ -78,14 +101,20 @@ export type ResultNotes = Pick<PropertyResult, 'why' | 'cutOff' | 'copiesMax'>;
 
 /** What a search has learned that can change a verdict. A `ModelFact`, in contrast, only guides the schedule. */
 export type LedgerFact =
-  /** The model has this wait, in the declared ticks. A horizon that Faultline has chosen only passes if it reaches `endMs`. */
+  /**
+   * The model has a delay, such as a timeout or a lease, measured in the declared ticks. A horizon that Faultline has
+   * chosen only suffices for `holds in bounds` if it reaches `endMs`.
+   */
   | { readonly kind: 'wait'; readonly wait: StartedWait; readonly endMs: number }
   /**
-   * The climb has followed the runs that a bound cut off while they waited for a goal, and has raised a counter to
-   * `most`.
+   * The climb has looked beyond the check's limits. It has continued the runs that a bound cut off before their
+   * liveness goal, and has raised a counter as high as `most`.
    */
   | { readonly kind: 'climbed'; readonly most: number }
-  /** The code only compares times with these durations. Zones know that if they could follow all code that they have met. */
+  /**
+   * The code compares times with no other durations than `allMs`. The zone search reports this if it could analyze all
+   * the code that it has met.
+   */
   | { readonly kind: 'thresholds'; readonly allMs: readonly number[] };
 
 /** All entries of a check. A single entry decides nothing, because another entry may overrule it. */

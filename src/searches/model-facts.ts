@@ -1,6 +1,6 @@
 /**
  * What a running search can find out about a model, apart from its verdicts. The schedule keeps these facts in the
- * ledger, and chooses the searches by them. So one search can profit from another without knowing it.
+ * ledger, and chooses the searches by them. So one search can profit from another without importing it.
  */
 import type { RunBound } from '../engine/verdict/run-bound.ts';
 import type { ConfirmedGrowth } from './growth.ts';
@@ -15,9 +15,12 @@ export type FactOf<Kind extends ModelFact['kind']> = Extract<ModelFact, { kind: 
 type SizeFact =
   | {
       readonly kind: 'levels';
-      /** For each depth of a breadth-first search, the number of states before that depth. */
+      /** For each depth of a breadth-first search, the number of states at all smaller depths. */
       readonly statesBefore: readonly number[];
-      /** The fewest bytes that it takes to store a state. 0 if the search leaves out some states. */
+      /**
+       * The fewest bytes that it takes to store a state. 0 if the search drops obsolete messages, and so has fewer
+       * states.
+       */
       readonly stateBytes: number;
     }
   /** The model is proved to have at least `count` reachable states. */
@@ -43,7 +46,7 @@ type GrowthFact =
   | Trend
   | {
       readonly kind: 'followed waits';
-      /** The number of liveness results whose runs, cut off by a bound before the goal, have been continued at random. */
+      /** For how many liveness results the climb has continued the runs that a bound cut off before their goal. */
       readonly count: number;
       /** Whether every property of the model looks like a livelock in random runs, so that none can pass. */
       readonly areAllLivelocks: boolean;
@@ -52,7 +55,7 @@ type GrowthFact =
 /** How the numbers and the lengths of lists develop in long random runs. */
 interface Trend {
   readonly kind: 'trend';
-  /** Each value that has become high, with its highest number so far. */
+  /** Each number or list that has become large in the random runs, with the highest value or length so far. */
   readonly highest: readonly Pick<ConfirmedGrowth, 'what' | 'most'>[];
   /** Whether a value is high and still rising, so that it will soon be known whether it keeps growing. */
   readonly isRising: boolean;
@@ -68,14 +71,14 @@ type CoverageFact =
   /** A search has covered all runs, at every moment and with any counters. */
   { readonly kind: 'all runs covered' } | CompletedBound | CompletedBudgets;
 
-/** The highest bound on the length of runs within which a search has decided the properties. */
+/** The highest bound on the length of runs within which a search has visited all states and judged the properties. */
 export interface CompletedBound {
   readonly kind: 'completed bound';
   readonly bound: RunBound;
   readonly outcome: SearchOutcome;
   /** The transitions that the runs within the bound take, by their names in `Reached.transitions`. */
   readonly reached: ReadonlySet<string>;
-  /** The factor by which the states have grown since the previous completed bound. */
+  /** The number of states within this bound, divided by the number within the previous completed bound. */
   readonly factor: number;
   /** The work that it took to complete this bound, as `ownWorkOf` counts it. */
   readonly work: number;
@@ -84,11 +87,13 @@ export interface CompletedBound {
 /** The highest budgets that the check has chosen, and within which it has covered all runs. */
 export interface CompletedBudgets {
   readonly kind: 'completed budgets';
-  /** Whether the budgets are high enough to pass, and every property is decided within them. */
+  /** Whether the budgets are high enough for `holds in bounds`, and no property is unknown within them. */
   readonly isPassing: boolean;
   /** The transitions that the runs within the budgets take, by their names in `Reached.transitions`. */
   readonly reached: () => ReadonlySet<string>;
-  /** An estimate of the total work once the next higher budget is completed, too. */
+  /**
+   * An estimate of the work that all checks with budgets will have done once the next higher budget is checked, too.
+   */
   readonly nextWork: number;
 }
 
@@ -96,7 +101,9 @@ type ZoneFact =
   | Comparisons
   /** Zones can't prove anything in this model. `isBoundTheCause` is true if only a user's bound prevents a proof. */
   | { readonly kind: 'no proof by zones'; readonly isBoundTheCause: boolean }
-  /** `isHigh` is true if the model has thousands of zones. In ticks, it then has millions of states. */
+  /**
+   * How many zones the model has. `isHigh` is true for thousands: a search in ticks would then have millions of states.
+   */
   | { readonly kind: 'zone count'; readonly isHigh: boolean }
   /** The zones of the model exceed one of the caller's limits. */
   | { readonly kind: 'too many zones'; readonly limit: EarlyEnding };

@@ -29,7 +29,7 @@ export interface SearchModeRow {
   readonly flag: readonly [name: SearchFlag, value?: string];
   /** How to ask for the mode in code, such as `search: 'auto'`. Undefined if it exists only on the command line. */
   readonly option: string | undefined;
-  /** What the mode does, as a phrase that can follow "can't" in an error. */
+  /** What the mode does, as a phrase that can follow "can't" in an error, such as `use several threads`. */
   readonly does: string;
   readonly decidesLiveness: boolean;
   /**
@@ -95,7 +95,8 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
     does: 'store states without their predecessors',
     decidesLiveness: true,
     excludes: { as: 'A search for low memory', modes: ['checkpoint'] },
-    // Threads need the parents of states to choose the first of several paths, and this mode stores no parents.
+    // `lowMemory` ignores `workers`: threads need the parent of each state to choose the first of several paths, and
+    // this mode stores no parents.
     ignores: ['auto', 'workers'],
   },
   workers: {
@@ -166,8 +167,8 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
 };
 
 /**
- * The bound on timeouts and stimuli that the options or the protocol set. The option `depthMax` replaces that of the
- * protocol.
+ * The bound on timeouts and stimuli that the options or the protocol set. With the option `depthMax`, the protocol's
+ * bound is ignored.
  *
  * @throws FaultlineError `FL108` for an invalid number, `FL403` for an option that excludes the bound.
  */
@@ -208,7 +209,7 @@ export function modesIn(options: AsyncCheckOptions): readonly SearchMode[] {
 }
 
 /**
- * Refuses modes that exclude each other.
+ * Throws if two of the search modes that the user has asked for exclude each other.
  *
  * @param nameOf - A mode as the user has written it. Default: as in code.
  * @throws FaultlineError `FL403`.
@@ -235,7 +236,7 @@ export function requireCompatible(
   }
 }
 
-/** The modes that have no effect, each with the mode that is the reason. */
+/** The requested search modes that have no effect, each with the other mode that overrides it. */
 export function ignoredModes(
   modes: readonly SearchMode[],
 ): readonly { readonly mode: SearchMode; readonly because: SearchMode }[] {

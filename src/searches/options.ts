@@ -15,9 +15,9 @@ export interface CheckOptions
     Omit<SearchOptions, 'batchMin' | 'copies' | 'isPauseDue' | 'order' | 'search' | 'workers'>,
     FindingOptions {
   /**
-   * `breadth-first` is the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same with less
-   * memory, but can't use several threads or save checkpoints. By default, the result is that of the plain search, unless
-   * its states are too many for the limits, or never end. Then it is that of `auto`.
+   * `breadth-first` is the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same
+   * with less memory, but can't use several threads or save checkpoints. By default, the result is that of the plain
+   * search, unless its states are too many for the limits, or never end. Then it is that of `auto`.
    *
    * With `auto`, the plain search takes turns with the symbolic one, with reductions and with random walks, as in
    * `faultline check`. This decides far larger models. An option that names a search, or limits the depth, means that
@@ -31,23 +31,23 @@ export interface CheckOptions
    */
   readonly budgets?: Budgets | undefined;
   /**
-   * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts. By default,
-   * it is the protocol's `eventsMax`.
+   * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts.
+   * By default, it is the protocol's `eventsMax`.
    */
   readonly eventsMax?: number | undefined;
   /** Checks only the properties with these names. By default, all. */
   readonly only?: readonly string[] | undefined;
   /**
-   * Ends the check after this time, with what it has decided by then: a number of milliseconds, or a text such as `'30s'`.
-   * The result then has the ending `interrupted`, and `isTimeUp`.
+   * Ends the check after this time, with what it has decided by then: a number of milliseconds, or a text such as
+   * `'30s'`. The result then has the ending `interrupted`, and `isTimeUp`.
    */
   readonly timeMax?: number | `${number}${'ms' | 's' | 'm' | 'h'}` | undefined;
   /**
-   * The number of threads for the plain search, or `auto` for one per core. The result is the same for any number. By default,
-   * one thread searches.
+   * The number of threads for the plain search, or `auto` for one per core. The result is the same for any number. By
+   * default, one thread searches.
    */
   readonly workers?: SearchOptions['workers'] | number | 'auto';
-  /** Has no effect: the traces of a check are the shortest. */
+  /** Has no effect on a check, whose traces are already the shortest. */
   readonly shorten?: boolean | undefined;
   /**
    * Merges states that differ only by a permutation of processes whose role is declared `symmetric`. False by
@@ -60,32 +60,65 @@ export interface CheckOptions
 export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgress> {
   /**
    * Holds sets of states as decision diagrams, if the plain search doesn't end within a moment. This reaches far larger
-   * models where many similar processes talk to a hub, and is as exact.
+   * models where many similar processes talk to a hub, and gives the same verdicts.
    */
   readonly symbolic?: boolean | undefined;
   /** Adds {@link CheckResult.profile} to the result of a search that isn't symbolic. False by default. */
   readonly profile?: boolean | undefined;
   /** Called regularly during the search, with a function that finds the two parts of the state with the most values. */
   readonly onLargest?: ((findLargest: () => readonly ValueCount[]) => void) | undefined;
-  /** Called after 10 000 states and whenever their number has grown by half, with a function that finds out what keeps growing. */
+  /**
+   * Called after 10 000 states and whenever their number has grown by half, with a function that finds out what keeps
+   * growing.
+   */
   readonly onGrowth?: ((findGrowth: () => readonly Growth[]) => void) | undefined;
   /** Called regularly. If it returns true, the check stops as it does at `bytesMax`. */
   readonly isShortOfMemory?: (() => boolean) | undefined;
   /** Called regularly. If it returns true, the check stops as it does at `statesMax`. */
   readonly isOutOfTime?: (() => boolean) | undefined;
-  /** Whether `onProgress` isn't called in the pauses that `isPauseDue` causes, so that its calls don't depend on the clock. @internal */
+  /**
+   * If true, `onProgress` is only called after whole slices, and not in the pauses that `isPauseDue` causes. Its calls
+   * then don't depend on the clock.
+   *
+   * @internal
+   */
   readonly reportsWholeSlices?: boolean | undefined;
   /** Whether `timeMax` has passed. @internal */
   readonly isTimeUp?: (() => boolean) | undefined;
-  /** The share of its time that the caller has used. A plain search that is late gets the help of the others. @internal */
+  /**
+   * Returns the fraction of the caller's time, such as a test's timeout, that is used up. If the plain search may miss
+   * that deadline, other searches join it.
+   *
+   * @internal
+   */
   readonly timeUsed?: (() => number) | undefined;
-  /** Whether the caller has only some seconds, so that the further grids get less work. @internal */
+  /**
+   * Whether the caller has only some seconds, so that the extra searches with shorter ticks or older times get less
+   * work.
+   *
+   * @internal
+   */
   readonly isBrief?: boolean | undefined;
-  /** The name of the mutant, if the model is one. It may need messages that are obsolete in the original. @internal */
+  /**
+   * The name of the mutant, if the model is one. A mutant may act on messages that are obsolete in the original
+   * protocol.
+   *
+   * @internal
+   */
   readonly mutant?: string | undefined;
-  /** Reports the search in which times age. By default, a result has the counts up to the horizon. @internal */
+  /**
+   * If true, the result for a model that reads the clock has aging's numbers of states. By default, it has those of the
+   * search up to the horizon.
+   *
+   * @internal
+   */
   readonly agesFirst?: boolean | undefined;
-  /** Whether a model with clocks does without the counts up to the horizon once it is proved. @internal */
+  /**
+   * If true, the check of a model that reads the clock ends soon after a proof, without counting all states up to the
+   * horizon.
+   *
+   * @internal
+   */
   readonly endsAtProof?: boolean | undefined;
 }
 
@@ -99,11 +132,11 @@ export type InternalCheckOption =
   | 'agesFirst'
   | 'endsAtProof';
 
-/** What counts as an error in a machine. */
+/** The options that say which findings about a machine count as errors. */
 export interface FindingOptions {
-  /** Whether a single machine that gets stuck is violated. `warning` by default. */
+  /** With `error`, a single machine that gets stuck is a violation. `warning` by default. */
   readonly stuck?: 'warning' | 'error' | undefined;
-  /** Whether an event or message that a state ignores is a violation. `note` by default. */
+  /** With `error`, an event or message that a state ignores is a violation. `note` by default. */
   readonly ignored?: 'note' | 'error' | undefined;
   /** Whether a single machine must go on as before if it is stored and restored, in every state. False by default. */
   readonly restore?: boolean | undefined;
@@ -114,13 +147,13 @@ export interface AidedOptions extends AsyncCheckOptions {
   readonly aids: SearchAids;
 }
 
-/** What one search needs from another. The check hands it over, so that no search imports a sibling. */
+/** The functions that one search needs from another. The check passes them in, so that no search imports another. */
 export interface SearchAids {
   /** Makes the reduction for the option `symmetry`. */
   readonly reduceBySymmetry: () => NonNullable<Features['canonicalForm']>;
-  /** The work of that reduction, for a search that has generated this many states and filled these tables. */
+  /** The work of the symmetry reduction, for a search of `system` that has generated this many states. */
   readonly workOfSymmetry: (system: System, generated: number) => number;
   readonly probeGrowth: StartGrowthProbe;
-  /** The limit on states if the options have none. Only a single machine has one. */
+  /** The limit on states if the options set no `statesMax`. Only the model of a single machine has such a default. */
   readonly defaultStatesMax: (model: Model) => number | undefined;
 }

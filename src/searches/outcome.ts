@@ -22,7 +22,7 @@ export interface SearchOutcome extends SearchResult {
   readonly knownSteps: readonly KnownSteps[];
   /** Finds out which parts of the spec were exercised. The first call can take as long as the search. */
   readonly measureCoverage: () => SpecCoverage;
-  /** The search itself, if it has stored its states one by one. */
+  /** The search with its stored states, if it has stored them one by one. */
   readonly run?: StoredRun | undefined;
   readonly doubts?: readonly SearchDoubt[];
   /** The entries that decide the verdicts. If they are absent, `ledgerOf` derives them from `properties`. */
@@ -31,9 +31,12 @@ export interface SearchOutcome extends SearchResult {
 
 /** A warning about something that a particular search couldn't cover. The result of the check shows it as a doubt. */
 export type SearchDoubt =
-  /** The premise of a property was only true in an over-approximation, in which delivered messages stay in flight. */
+  /**
+   * The premise of a property was only seen to be true in a simplified model, in which delivered messages stay in
+   * flight. It may never be true in a real run.
+   */
   | { readonly kind: 'unseen premise'; readonly premise: string }
-  /** The value `what` keeps growing within the bound that was set. */
+  /** The value `what` keeps growing even within the user's bound on runs, so the search of that bound can't finish. */
   | { readonly kind: 'endless bound'; readonly counts: RunBound['counts']; readonly what: string }
   | { readonly kind: 'untested deadlocks' };
 
@@ -75,13 +78,13 @@ export const searchNames = [
 
 /** What one of the searches that took turns has done. */
 export interface SearchReport {
-  /** Which search it is. */
+  /** The name of the search, such as `plain` or `covering`. */
   readonly name: SearchName;
   /** The number of states that the search found. For random walks, the number of steps. */
   readonly states: number;
   /** The properties whose verdicts are from this search. */
   readonly decided: readonly string[];
-  /** The decided properties whose trace may not be a shortest one. */
+  /** The properties that this search has decided with a trace that may not be a shortest one. */
   readonly maybeLonger: readonly string[];
   /** Why the search turned out not to suit the model, for example because symmetric processes aren't alike. */
   readonly refusal?: string;
@@ -106,18 +109,21 @@ export function isCutShort(ending: SearchResult['ending']): ending is EarlyEndin
   return ending !== 'complete' && ending !== 'stopped';
 }
 
-/** The value of `SearchOutcome.knownSteps` for an outcome that comes from one search with one set of tables. */
+/** Builds `SearchOutcome.knownSteps` for a search that has computed all its steps in one set of tables. */
 export function knownStepsOf(found: SearchResult, tables: StateSlots): readonly KnownSteps[] {
   const properties = found.properties.map(({ name }) => name);
   return [{ tables, isExplored: found.isExplored, properties }];
 }
 
-/** The coverage of a search that hasn't kept its states. */
+/** An empty coverage, for a search that hasn't kept the states that it would need to measure one. */
 export function unknownCoverage(): SpecCoverage {
   return { complete: false, items: [] };
 }
 
-/** Computes a value on the first call. Then it lets go of the function, which may hold all states in memory. */
+/**
+ * Returns a function that calls `compute` once and caches the value. It then drops `compute`, whose closure may hold
+ * all states in memory.
+ */
 export function once<Value>(compute: () => Value): () => Value {
   let pending: (() => Value) | undefined = compute;
   let value: Value;

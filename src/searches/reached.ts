@@ -1,6 +1,7 @@
 /**
- * Collects the transitions and the waits that all searches of a check have reached. The schedule chooses searches by
- * the longest wait, and a result names the transitions that lie beyond its bound.
+ * Collects the transitions that the searches of a check have taken, and the longest delay, such as a timeout or a
+ * lease, that they have met. The schedule chooses searches by that delay, and a result names the transitions that only
+ * runs beyond its bound take.
  */
 import type { ActionKind } from '../engine/system/action.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
@@ -11,14 +12,17 @@ import type { Model } from '../protocol/model.ts';
 import type { SearchOutcome } from './outcome.ts';
 
 /**
- * From a wait of this many ticks on, the zone search pays off, because one zone costs about as much as a hundred
+ * For a delay of this many ticks or more, the zone search pays off, because one zone costs about as much as a hundred
  * states.
  */
 const realTicksMin = 100;
 
-/** The transitions and the waits that searches and random runs have reached. */
+/**
+ * The transitions that searches and random runs have taken, and the longest delay, such as a timeout, that they have
+ * met.
+ */
 export class Reached {
-  /** The names of the transitions, each with its role: `on.write[0] of store`. */
+  /** The names of the transitions that were taken, each with its role: `on.write[0] of store`. */
   readonly transitions = new Set<string>();
   longestWait: Wait | undefined;
   readonly #model: Model;
@@ -28,18 +32,22 @@ export class Reached {
     this.#model = model;
   }
 
-  /** Whether the longest wait has so many ticks that a complete search in ticks is unlikely to finish. */
+  /**
+   * Whether the longest delay has so many ticks (`longWaitTicks`) that a complete search in ticks is unlikely to
+   * finish.
+   */
   get hasLongWait(): boolean {
     return (this.longestWait?.ticks ?? 0) >= longWaitTicks;
   }
 
-  /** Whether a wait has very many ticks, such as a lease of 45 s beside a poll of 100 ms. */
+  /** Whether the longest delay has a hundred ticks or more, such as a lease of 45 s beside a poll of 100 ms. */
   get hasRealDurations(): boolean {
     return (this.longestWait?.ticks ?? 0) >= realTicksMin;
   }
 
   /**
-   * Whether a wait of very many ticks multiplies the states. A long timeout doesn't if a reply always cancels it soon.
+   * Whether a delay of a hundred ticks or more multiplies the states. A long timeout doesn't if a reply always cancels
+   * it soon.
    */
   get waitsLong(): boolean {
     if (!this.hasRealDurations) return false;
@@ -49,9 +57,9 @@ export class Reached {
   }
 
   /**
-   * Adds the transitions and the waits of the steps that a search has computed in its tables.
+   * Records the transitions and the delays of the steps that a search has computed in its tables.
    *
-   * @param isTaken - Selects the kinds of steps. By default, all.
+   * @param isTaken - Which kinds of steps have their transitions recorded. By default, all.
    */
   addSteps(tables: StateSlots, isTaken?: (kind: ActionKind) => boolean): void {
     for (const { declaration, passed, clockReads } of tables.processes) {

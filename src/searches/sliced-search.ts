@@ -12,20 +12,26 @@ import type { ModelFact } from './model-facts.ts';
 
 /** A search of one model that advances in slices, so that it can take turns with other searches. */
 export interface SlicedSearch {
-  /** The work done so far, without the local steps. `workOf` defines the unit. */
+  /** The work that the search has done so far, not counting its local steps. `workOf` defines the unit. */
   readonly work: number;
   /** The number of local steps, which are steps of one chart, that the search has asked for. */
   readonly localSteps: number;
-  /** The tables of the compiled system that is being searched. They are replaced if the search has to start again. */
+  /** The search's tables of local states and computed steps. They are replaced if the search has to start again. */
   readonly tables?: StateSlots | undefined;
-  /** The stored states and their system. Only a search that stores all states one by one has them. */
+  /**
+   * The states that the search has stored, and their compiled model. Only a search that stores states one by one has
+   * this.
+   */
   readonly run?: StoredRun;
   /**
    * True if the search has paused in the middle of a slice, because the caller's clock asked for a pause. A turn must
    * not end there, or the result would depend on the speed of the computer.
    */
   readonly isInSlice?: boolean;
-  /** True if the last slice has changed what the search reports. Its turn then ends, so that the schedule reacts at once. */
+  /**
+   * True if the last slice has changed what the search reports, as by completing a bound. Its turn then ends, so that
+   * the schedule reacts at once.
+   */
   readonly isAtMilestone?: boolean;
   /**
    * Works for some milliseconds, and returns whether there is more to do.
@@ -33,33 +39,47 @@ export interface SlicedSearch {
    * @throws SpecError for an error in a chart or a property.
    */
   advance(): boolean;
-  /** The counts and the memory of the search. It is called after every slice, so it must be cheap. */
+  /** The search's numbers of states and its memory use. It is called after every slice, so it must be cheap. */
   progress(): CheckProgress;
-  /** What the schedule reads after every turn, to choose the search that gets the next one. */
+  /**
+   * How far the search has come. The schedule reads this after every turn, to choose the search that gets the next one.
+   */
   status(): SearchStatus;
-  /** All that the search knows about the model by now. After every turn, this list replaces the last one in the ledger. */
+  /**
+   * All that the search knows about the model by now. After every turn, this list replaces the last one in the ledger.
+   */
   facts?(): readonly ModelFact[];
   /** The counterexamples and witnesses found since the last call. */
   newTraces?(): readonly EarlyTrace[];
   /** What the search has decided, if anything. If `ending` is given, the search first stops for that reason. */
   outcome(ending?: SearchOutcome['ending']): SearchOutcome | undefined;
-  /** Called instead of `outcome('stopped')` if the schedule gives the search no more work, although properties are open. */
+  /**
+   * Called instead of `outcome('stopped')` if the schedule gives the search no more work, although properties are open.
+   */
   giveUp?(): SearchOutcome | undefined;
   /** Entries for the ledger that belong to no outcome. The schedule collects them when the search ends. */
   lastEntries?(): Ledger;
 }
 
-/** How far a search has come, and whether it has something to report. What it knows about the model is a {@link ModelFact}. */
+/**
+ * How far a search has come, and whether it has something to report. What it knows about the model is a
+ * {@link ModelFact}.
+ */
 export interface SearchStatus {
   /** The number of states found. For random runs, the number of steps. */
   readonly states: number;
-  /** The work as if no other search had computed local steps for this one, so that it is the same for every caller. */
+  /**
+   * The work of the search, counting each local step in full even if it was reused from another search. So the figure
+   * doesn't depend on which other searches run.
+   */
   readonly ownWork?: number;
-  /** Whether the search is about to end, or follows a hint at a violation. */
+  /** Whether the search is about to end, or has a hint at a violation, so that it deserves more work. */
   readonly isPromising?: boolean;
   /** Whether the search has verdicts to report if the check ends now. */
   readonly hasVerdicts?: boolean;
-  /** Whether the search has found a trace and is still shortening it. The check must not pass before it has that trace. */
+  /**
+   * Whether the search has found a trace and is still shortening it. The check must not pass before it has that trace.
+   */
   readonly hasFinding?: boolean;
   /** The caller's limit, such as `statesMax`, that has ended the search. */
   readonly limit?: EarlyEnding | undefined;
@@ -84,7 +104,7 @@ export const noProgress: CheckProgress = {
   liveness: undefined,
 };
 
-/** A search whose outcome is known from the start. */
+/** Wraps an outcome that is already known as a search, which ends in its first turn. */
 export function finishedSearch(outcome: SearchOutcome): SlicedSearch {
   return {
     work: 0,

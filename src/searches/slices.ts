@@ -1,6 +1,6 @@
 /** Options to observe, pause and stop a long search. The search works in short slices, and uses these between them. */
 export interface SliceOptions<Progress> {
-  /** Called regularly with the progress. */
+  /** Called regularly with the progress of the search. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** An AbortSignal that stops the search. The result then contains what has been established so far. */
   readonly signal?:
@@ -9,7 +9,10 @@ export interface SliceOptions<Progress> {
         readonly aborted: boolean;
       }
     | undefined;
-  /** Asked often, also within a slice: whether it is time to call `pause`. By default, slices have a fixed size. */
+  /**
+   * Returns whether it is time to call `pause`. The search asks often, also within a slice. By default, slices have a
+   * fixed size.
+   */
   readonly isPauseDue?: (() => boolean) | undefined;
   /** Called and awaited regularly, to let other tasks run: `() => setImmediate()`. */
   readonly pause?: (() => Promise<void>) | undefined;

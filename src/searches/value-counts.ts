@@ -7,18 +7,21 @@ import { partsIn } from '../engine/audit/found-values.ts';
 
 /** How many different values a part of the state has had. */
 export interface ValueCount {
-  /** A key of a context, the active states of a chart, or the messages of one type that are in flight to a process. */
+  /**
+   * Which part of the state is counted: a key of a context, the active states of a chart, or the messages of one type
+   * that are in flight to a process.
+   */
   readonly kind: 'key' | 'state' | 'messages';
   /** The context key, or the type of the messages. Empty if `kind` is `state`. */
   readonly name: string;
-  /** The role or the monitor. For messages, the role of the receiver. */
+  /** The role or the monitor that the part belongs to. For messages, the role of the receiver. */
   readonly of: string;
   /**
    * The number of values in one process: the most of any process of the role. For messages, each combination that is in
    * flight together is a value; in a fifo network, each content of one channel.
    */
   readonly values: number;
-  /** Present if only a sample was counted, so that there may be more. */
+  /** Present if only a sample was counted, so that the part may have more values. */
   readonly isSampled?: true;
 }
 
@@ -27,7 +30,10 @@ export interface ValueCount {
  * takes a fraction of a second.
  */
 const sampleSize = 20_000;
-/** The sample is halved if unusually long inboxes hold this many messages in total. */
+/**
+ * `largestParts` halves its sample if unusually long inboxes hold this many messages in total, because they are slow to
+ * read.
+ */
 const excessItemsMax = 500_000;
 
 /** The two parts of the state with the most values, from a sample. Parts with a single value are left out. */
@@ -88,7 +94,10 @@ export function valueCounts(stateSlots: StateSlots, samplesMax = Infinity): read
  */
 type Texts = ReadonlyMap<string, string>;
 
-/** The number of different texts of each part. If the part is sometimes absent, that counts as one more. */
+/**
+ * For each part of the state, the number of different values in a sample, compared as text. If the part is sometimes
+ * absent, that counts as one more value.
+ */
 function distinctTexts(
   numbers: readonly number[],
   stride: number,

@@ -20,7 +20,7 @@ export const workOf = {
    * microsecond to many milliseconds.
    */
   slice: 5000,
-  /** The work of evaluating a property once, per process of the model. */
+  /** The work of evaluating a property once. It is multiplied by the number of processes in the model. */
   propertyRun: 60,
   directPropertyRun: 2,
   excessItem: 0.2,
@@ -30,13 +30,15 @@ export const workOf = {
   agedImage: 4,
   repeatedCall: 70,
   timedLocalState: 100,
-  /** The least work charged for a slice, so that a search whose slices count nothing doesn't keep its turn forever. */
+  /**
+   * The least work that a slice counts as. Without it, a search whose slices add no work would keep its turn forever.
+   */
   emptySlice: 100,
 } as const;
 
 /**
- * The work of a search including its local steps, as if no other search had computed them for it. So it is the same for
- * every caller.
+ * The work of a search, counting each local step in full even if it was reused from another search. So the figure
+ * doesn't depend on which other searches run.
  */
 export function ownWorkOf({ work = 0, localSteps = 0 } = {}): number {
   return work + localSteps * workOf.computedStep;
@@ -48,7 +50,10 @@ export function workOfSearch({ system, search }: Pick<SearchRun, 'system' | 'sea
   return search.generated * (workOf.successor + ofAging) + workOfTables(system);
 }
 
-/** The work that has filled the tables of a system, without its local steps. */
+/**
+ * The work that a search has spent on the tables of its compiled model, such as evaluating properties, without its
+ * local steps.
+ */
 export function workOfTables({ stateSlots, computed }: SearchRun['system']): number {
   const { queries, obsolete, processes, inboxes, aging, probes } = stateSlots;
   const ofProperties = queries.reduce(

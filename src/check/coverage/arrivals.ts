@@ -38,7 +38,7 @@ export function arrivalsAt(system: System, slot: number): ReadonlyMap<string, re
         return { event, snapshot, after, isSeen: locals.has(local), matters, later: [] };
       });
     locals.forEach(arrivalIn);
-    // The map grows during the loop.
+    // The loop also visits the entries that `arrivalIn` adds to the map meanwhile.
     for (const [local, arrival] of arrivals) {
       if (arrival.matters) continue;
       for (const next of later.get(local) ?? []) arrival.later.push(arrivalIn(next));
@@ -56,8 +56,8 @@ interface OpenArrival extends Arrival {
 }
 
 /**
- * Sets `matters` on every arrival from which the message can stay in flight until the receiver is in a state where it
- * has an effect.
+ * Sets `matters` for a message in each state of its receiver from which the receiver can reach a state in which that
+ * message has an effect.
  */
 function markEarlier(arrivals: readonly OpenArrival[]): void {
   const earlier = new Map<OpenArrival, OpenArrival[]>();
@@ -65,7 +65,7 @@ function markEarlier(arrivals: readonly OpenArrival[]): void {
     for (const next of arrival.later) getOrMake(earlier, next, () => []).push(arrival);
   }
   const open = arrivals.filter(({ matters }) => matters);
-  // The list grows during the loop.
+  // The loop also visits the items that it appends to `open`.
   for (const arrival of open) {
     for (const before of earlier.get(arrival) ?? []) {
       if (!before.matters) open.push(before);

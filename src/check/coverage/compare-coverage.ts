@@ -10,23 +10,23 @@ import {
 import { specCoverage } from '../../searches/exercised-parts.ts';
 import { searchedRun } from '../../traces/simulation/state-graph.ts';
 
-/** A value for the check, and one for each other source of coverage. */
+/** One value for the check, and one for each other source of coverage: tests, runs and production logs. */
 interface BySource<Value> extends Readonly<Record<CoverageSource, Value>> {
-  /** In the check. */
+  /** The value for the check of the protocol. */
   readonly checked: Value;
-  /** In tests. */
+  /** The value for the tests that have recorded coverage. */
   readonly tests: Value;
-  /** In the runs of `faultline run`. */
+  /** The value for the runs of `faultline run`. */
   readonly runs: Value;
-  /** In the logs that `faultline validate` has read. */
+  /** The value for the logs that `faultline validate` has read. */
   readonly production: Value;
 }
 
-/** A state or transition of a protocol, and where it was visited. */
+/** A state or transition of a protocol, and whether the check, tests, runs and production have visited it. */
 export interface CoverageRow extends BySource<boolean> {
-  /** The role whose chart has this part. */
+  /** The role whose chart has this state or transition. */
   readonly role: string;
-  /** Whether the part is a state or a transition. */
+  /** Whether this row is about a state or a transition. */
   readonly kind: 'state' | 'transition';
   /** The path of the state, or the position of the transition, such as `prepared.on.commit`. */
   readonly name: string;
@@ -54,7 +54,7 @@ export interface CoverageOverview {
   readonly rows: readonly CoverageRow[];
   /** For each role, how many of its local states were visited. */
   readonly localStates: readonly LocalStateCounts[];
-  /** The visited states and transitions that the charts don't have, because they have changed since. */
+  /** The recorded states and transitions that the charts no longer have, because the charts have changed since. */
   readonly unknown: readonly string[];
 }
 
@@ -118,7 +118,8 @@ function visitedBy(
 }
 
 /**
- * The sort key of a row: the fewer sources have visited the part, the earlier it comes, and transitions precede states.
+ * The sort key of a row. A state or transition comes earlier the fewer of tests, runs and production have visited it,
+ * and transitions precede states.
  */
 function rankOf({ kind, checked, ...visited }: CoverageRow): number {
   const count = coverageSources.filter((source) => visited[source]).length;

@@ -21,7 +21,7 @@ export interface ExploredSteps {
   readonly model: Model;
   /** Whether every reachable state was explored. */
   readonly complete: boolean;
-  /** Whether the search ended. Unlike `complete`, this allows states that the constraint cut off. */
+  /** Whether the search has visited all states within the constraint. Unlike `complete`, it may have cut off others. */
   readonly isExplored?: boolean;
   readonly distinctStates: number;
   /** The number of states at each distance from an initial state, starting at 0. */
@@ -33,7 +33,7 @@ export interface ExploredSteps {
   /** The distinct contents of the messages that were sent, by message type. See {@link messageFields}. */
   readonly contents: Readonly<Record<string, readonly MessageContent[]>>;
   /**
-   * The distinct steps of the roles without their data, in the order of the search. The caches of older pages lack
+   * The distinct steps of the roles without their data, in the order of the search. Results from an older cache lack
    * them.
    */
   readonly roleSteps?: readonly RoleStep[];
@@ -48,8 +48,8 @@ export interface RoleStep {
    */
   readonly cause: 'start' | 'restart' | 'receipt' | 'local';
   /**
-   * The name of the cause: the type of the message or stimulus, the answer of an actor, a timer such as `voteTimeout`
-   * or `after ttl`, `start` or `restart`.
+   * The name of the step's cause: the type of the message or stimulus, the answer of an actor, a timer such as
+   * `voteTimeout` or `after ttl`, `start` or `restart`.
    */
   readonly trigger: string;
   /**
@@ -172,11 +172,13 @@ export interface StateCount {
 /** The effects of a local step, computed once for all global states in which it occurs. */
 interface StepSummary {
   readonly parts: readonly string[];
-  /** Messages by type, sender and receiver, each with the state whose action sends it. */
+  /**
+   * The messages that the step sends, as keys of type, sender and receiver, each with the state whose action sends it.
+   */
   readonly sent: readonly (readonly [message: string, state: string])[];
   readonly received: readonly string[];
   readonly state: string;
-  /** How often the step occurs. */
+  /** How often the search has taken this local step, summed over all global states. */
   count: number;
 }
 
@@ -215,7 +217,7 @@ class StepCounts {
     }
   }
 
-  /** Counts a step, given its action and the slots of the state before it. */
+  /** Counts one step of the search, given the id of its action and the state before it (`slots`). */
   add(slots: Int32Array, id: number): void {
     const slot = this.#system.processOf(id);
     if (slot === undefined) return;
@@ -317,8 +319,8 @@ class StepCounts {
 }
 
 /**
- * What has caused a step. Undefined for other actions, such as a crash that cuts a step short: the complete step is
- * counted through its own action.
+ * The cause of a role's step, such as a message or a timeout. Undefined for other actions, such as a crash that cuts a
+ * step short: the complete step is counted through its own action.
  */
 function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'> | undefined {
   if (action === undefined) return { cause: 'start', trigger: 'start' };
@@ -328,7 +330,7 @@ function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'
   if (action.kind === 'answer')
     return { cause: 'local', trigger: `${action.actor} ${action.outcome}` };
   if (action.kind !== 'timeout') return undefined;
-  // A timer's name starts with its delay, and may go on with its state. Keep only the delay.
+  // A timer's name starts with its delay, which the name of its state may follow. Keep only the delay.
   const name = /^\w[\w.]*/.exec(action.timer)?.[0] ?? 'timeout';
   return { cause: 'local', trigger: /timeout$/i.test(name) ? name : `after ${name}` };
 }
@@ -358,9 +360,9 @@ function counted(counts: ReadonlyMap<string, number>): readonly StateCount[] {
 }
 
 /**
- * Merges the results of several sizes. Each part and each message has the counts of the first size in which
- * it occurs. If that isn't the first size in the list, the entry names it. The number of states and
- * `complete` are those of the first size.
+ * Merges the explored steps of several sizes of a protocol. Each part and each message has the counts of the first size
+ * in which it occurs. If that isn't the first size in the list, the entry names it. The number of states and `complete`
+ * are those of the first size.
  *
  * @returns Undefined for an empty list.
  */
@@ -416,7 +418,7 @@ function mergedContents(all: readonly ExploredSteps[]): ExploredSteps['contents'
   );
 }
 
-/** A part of a chart that a process uses in a trace. */
+/** A state that a process enters in a trace, or a transition that it takes. */
 export interface PartAlong extends PartTaken {
   /** The number of the step, from 1. 0 for the first step of each process, before the trace starts. */
   readonly step: number;

@@ -7,7 +7,8 @@ export interface MessageField extends SeenField {
 }
 
 /**
- * Describes the observed contents of messages, by type. These may be fewer than the declared types allow.
+ * Describes the values that each field of each type of message had in a search. These may be fewer than the declared
+ * types allow.
  *
  * @returns No entry for a message without fields.
  *
@@ -97,12 +98,12 @@ function recordText(
 /** A field that occurs in a set of objects, with a description of its observed values, such as `1 | 2 | 3`. */
 export interface SeenField {
   readonly name: string;
-  /** Whether some records lack the field. */
+  /** Whether some of the observed objects lack the field. */
   readonly isOptional: boolean;
   readonly seen: string;
 }
 
-/** The fields of the records, in the order of their first occurrence. */
+/** Describes each field that occurs in some objects, with its observed values, in the order of first occurrence. */
 export function seenFields(
   records: readonly Readonly<Record<string, unknown>>[],
   roleOf: (text: string) => string | undefined,

@@ -3,7 +3,7 @@ import type { EventData } from '../../engine/system/action.ts';
 import { statePaths } from '../../traces/simulation/chart-now.ts';
 import { fieldCode, quotedCode } from '../../engine/audit/found-values.ts';
 
-/** A message that can be in flight while its receiver is in some state. */
+/** A pair of a message and a state of its receiver in which that message can be in flight. */
 export interface Arrival {
   readonly event: EventData;
   /** The state of the receiver's chart when the message arrives. Undefined while the receiver is down. */
@@ -11,15 +11,15 @@ export interface Arrival {
   /** The state of the receiver's chart after the delivery. Undefined if the delivery has no effect. */
   readonly after: Snapshot | undefined;
   /**
-   * Whether the search has seen this message in flight while the receiver was in this state. If not, the pair was
-   * derived from an earlier arrival, or is merely possible.
+   * Whether the search has seen this message in flight while the receiver was in this state. If not, the message was
+   * seen in an earlier state of the receiver, or is merely possible.
    */
   readonly isSeen: boolean;
-  /** Whether the message has an effect in this state, or in a later one that the search has found. */
+  /** Whether the message has an effect in this state of its receiver, or in a later one that the search has found. */
   readonly matters: boolean;
   /**
-   * The arrivals of the same message in the receiver's next states. Only filled if the message has no effect in this
-   * state, and the arrival comes from a search.
+   * The same message, paired with each of the receiver's next states. Only filled if the message has no effect in this
+   * state, and the pair comes from a search.
    */
   readonly later: readonly Arrival[];
 }
@@ -35,7 +35,7 @@ export type ArrivalWhileUp = Arrival & { readonly snapshot: Snapshot };
  * an effect.
  */
 export interface ObsoleteCondition {
-  /** The test as code, in terms of `context`, `message` and `state`. */
+  /** The condition as source code, in terms of `context`, `message` and `state`. */
   readonly code: string;
   readonly holds: (arrival: ArrivalWhileUp) => boolean;
   readonly readsState?: boolean;
@@ -44,16 +44,20 @@ export interface ObsoleteCondition {
 /** At most this many alternative conditions are suggested for one type of message. */
 const conditionsMax = 3;
 /**
- * A condition is only suggested if it covers more than this share of the arrivals without an effect, beyond those
- * already covered.
+ * A condition for `obsolete` is only suggested if it adds more than this fraction of the cases in which a message has
+ * no effect to the cases that earlier conditions cover.
  */
 const gainMin = 0.03;
-/** To estimate how many arrivals a condition covers, it is tested on a sample of at most this size. */
+/**
+ * To estimate how many cases a condition for `obsolete` covers, it is tested on at most this many pairs of a message
+ * and a state of its receiver.
+ */
 const gainSamples = 1000;
 
 /**
- * Finds conditions under which the messages of one type never matter. It tries comparisons of their fields with the
- * context, tests of the context and the state, and pairs of both. Then it chooses those that cover most.
+ * Finds conditions under which the messages of one type never have an effect. It tries comparisons of their fields with
+ * the context, tests of the context and the state, and pairs of both. Then it chooses the conditions that are true for
+ * the most messages without an effect.
  *
  * Once a condition is true, it or an earlier condition must stay true in all later states of the receiver.
  *
@@ -134,14 +138,17 @@ export function isWhileUp(arrival: Arrival): arrival is ArrivalWhileUp {
 }
 
 /**
- * The arrivals of the same message in the receiver's next states. A crashed state is replaced by the states after the
+ * The same message, paired with each of its receiver's next states. A crashed state is replaced by the states after the
  * restart.
  */
 function nextWhileUp({ later }: Arrival): readonly ArrivalWhileUp[] {
   return later.flatMap((next) => (isWhileUp(next) ? next : next.later.filter(isWhileUp)));
 }
 
-/** The conditions to try, the simplest first. Each is valid code for all of the arrivals. */
+/**
+ * The candidate conditions for `obsolete`, the simplest first. Each can be evaluated for all the given messages and
+ * states.
+ */
 function candidatesFor(
   arrivals: readonly ArrivalWhileUp[],
   isRelated: Relation,
@@ -187,7 +194,10 @@ function valueIn({ snapshot }: ArrivalWhileUp, key: string): unknown {
   return (snapshot.context as Data)[key];
 }
 
-/** Compares a number in the message with a number in the context, or with the length of a list. */
+/**
+ * The candidate condition that compares a number in the message with a number in the context, or with the length of a
+ * list, such as `message.term < context.term`. Empty if the context key is neither.
+ */
 function comparison(
   field: string,
   { key, values }: Column,
@@ -243,7 +253,7 @@ function stateTests(snapshots: readonly Snapshot[]): readonly ObsoleteCondition[
   );
 }
 
-/** A state as XState's types accept it: `{ leader: 'idle' }`. */
+/** The path of a state as the code that `state.matches` accepts, such as `{ leader: 'idle' }`. */
 function stateCode([first = '', ...rest]: readonly string[]): string {
   const name = quotedCode(first);
   return rest.length === 0 ? name : `{ ${name}: ${stateCode(rest)} }`;

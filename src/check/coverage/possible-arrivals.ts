@@ -60,14 +60,17 @@ export function possibleArrivals({
     count = messages.length;
     for (const receiver of receivers) {
       addLocals(system, receiver, isTooLarge);
-      // A process that only listens, such as a learner, makes no difference to the others.
+      // If a process with too many states sends messages, give up on all processes, since the others may get further
+      // messages from it. A process that only listens, such as a learner, doesn't affect them.
       if (isTooLarge(receiver) && messages.some(({ from }) => from === receiver.index)) return [];
     }
   }
   return receivers.map((one) => (isTooLarge(one) ? undefined : arrivalsOf(stateSlots, one)));
 }
 
-/** Adds the local states that follow from the process's own moves and from the messages so far. */
+/**
+ * Adds the local states that a process can reach by its own steps, and by receiving any message that is known so far.
+ */
 function addLocals(
   { stateSlots, moves: { steps } }: System,
   receiver: Receiver,
@@ -77,7 +80,7 @@ function addLocals(
   const { messages } = stateSlots.messageTable;
   const ownMoves = new ProcessMoves(steps);
   const effects = new ObsoleteMessages(stateSlots);
-  // The map grows during the loop.
+  // The loop also visits the local states that it adds to `tried`.
   for (const [local, count] of tried) {
     if (isTooLarge(receiver)) return;
     const follow = (find: () => readonly Move[]) => {

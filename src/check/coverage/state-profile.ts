@@ -21,9 +21,9 @@ import { valueCounts, type ValueCount } from '../../searches/value-counts.ts';
 export interface StateProfile {
   /** The number of values of each part of the state, the largest first. */
   readonly parts: readonly ValueCount[];
-  /** For each role to which messages stay in flight without any effect, these messages. */
+  /** The messages that stay in flight without any effect, grouped by the role that receives them. */
   readonly idle: readonly IdleMessages[];
-  /** Why the model needs every message, even one without an effect. Then `idle` is empty. Otherwise null. */
+  /** Why the model needs every message, even one without an effect, so that `idle` is empty. Null if it doesn't. */
   readonly keptBecause: string | null;
 }
 
@@ -31,11 +31,13 @@ export interface StateProfile {
 export interface IdleMessages {
   /** The role that receives the messages. */
   readonly role: string;
-  /** The types of these messages, the one that is most often without effect first. */
+  /**
+   * The types of the messages that stay in flight to the role without effect, the type with the most such cases first.
+   */
   readonly types: readonly IdleType[];
   /**
-   * Code for the role option `obsolete` that drops these messages. Null if no simple condition is certain to describe
-   * them.
+   * Code for the role option `obsolete` that drops the messages without effect. Null if no simple condition is certain
+   * to describe them.
    */
   readonly obsolete: string | null;
 }
@@ -44,11 +46,14 @@ export interface IdleMessages {
 export interface IdleType {
   /** The type of the messages. */
   readonly type: string;
-  /** The number of cases. */
+  /** The number of pairs of a message of this type in flight and a state of its receiver. */
   readonly cases: number;
-  /** The cases in which the message has no effect, then or in any later state that the search has found. */
+  /**
+   * The number of pairs of a message and a state of its receiver in which the message has no effect, then or in any
+   * later state that the search has found.
+   */
   readonly idleCases: number;
-  /** The property or constraint that reads these messages, so that they can't be dropped. Otherwise null. */
+  /** The property or constraint that reads the messages of this type, so that they can't be dropped. Otherwise null. */
   readonly readBy: string | null;
 }
 
@@ -73,8 +78,8 @@ export function stateProfile(system: System, isComplete: boolean): StateProfile 
 }
 
 /**
- * Finds the messages to a role that stay in flight without effect. `unseen` has, for each process, the arrivals that
- * the search may have missed, or no entry if they are unknown.
+ * Finds the messages to a role that stay in flight without effect. For each process, `unseen` has the pairs of a
+ * message and a local state that an incomplete search may have missed, or no entry if they are unknown.
  */
 function idleMessages(
   system: System,

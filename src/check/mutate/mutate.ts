@@ -40,7 +40,7 @@ export async function mutate(
   return mutateWith(protocol, options, undefined);
 }
 
-/** {@link mutate} with a pool, whose workers judge some of the mutants. */
+/** Like {@link mutate}, but the workers of a pool check some of the mutants. */
 export async function mutateWith(
   protocol: Protocol,
   options: MutateOptions,
@@ -107,7 +107,10 @@ export interface MutateProgress {
 export interface MutateResult {
   /** The unchanged model at the first size that was checked. */
   readonly model: Model;
-  /** The check of the unchanged model. Undefined if it was interrupted. Mutants are only checked if it is complete. */
+  /**
+   * The check of the unchanged model. Undefined if it was interrupted. Mutants are only checked if this check is
+   * complete.
+   */
   readonly original:
     | (SearchResult & {
         /** The verdict of the unchanged protocol. */
@@ -115,7 +118,10 @@ export interface MutateResult {
       })
     | undefined;
   readonly mutants: readonly MutantResult[];
-  /** The properties that hold in the original. The others can't catch a mutant. */
+  /**
+   * For each property that holds in the unchanged protocol, how many mutants it has caught. Other properties can't
+   * catch any.
+   */
   readonly properties: readonly PropertyCatches[];
   /**
    * One entry for each further size at which surviving mutants were checked again. Empty if there was nothing to retry.
@@ -125,9 +131,12 @@ export interface MutateResult {
   readonly stepsReused: number;
   /** Present if survivors were only compared with the original up to this many copies of each message. @internal */
   readonly comparedCopiesMax?: number | undefined;
-  /** If the original has a bound on runs: the bound up to which survivors were compared with it. */
+  /**
+   * Survivors were compared with the original only in runs with at most this many counted steps, such as 6 timeouts and
+   * stimuli. Undefined if the length of these runs wasn't limited.
+   */
   readonly comparedRunsMax?: number | undefined;
-  /** Whether the command has finished, or was interrupted. */
+  /** Whether `mutate` has finished, or was interrupted. */
   readonly ending: 'complete' | 'interrupted';
 }
 
@@ -142,7 +151,7 @@ export interface MutantResult extends Mutant {
   readonly states: number;
   /** The further sizes at which the mutant was checked again, and also survived. */
   readonly survived: readonly string[];
-  /** The reason why the mutant may survive, if the protocol lists it in `survivors`. */
+  /** The declared reason why this mutant is allowed to survive, if the protocol lists it in `survivors`. */
   readonly allowed: string | undefined;
 }
 
@@ -164,9 +173,9 @@ export interface Retry {
   readonly size: string;
   /** The number of mutants that no earlier size had caught. */
   readonly waiting: number;
-  /** How many of the `waiting` mutants were checked to the end at this size. */
+  /** How many of the mutants that no earlier size had caught were checked to the end at this size. */
   readonly tried: number;
-  /** Why some waiting mutants weren't checked to the end, such as `the time was up`. */
+  /** Why some uncaught mutants weren't checked to the end at this size, such as `the time was up`. */
   readonly why: string | undefined;
 }
 
@@ -175,7 +184,7 @@ export function isSurvivor({ outcome: { kind } }: Pick<MutantResult, 'outcome'>)
   return kind === 'unexercised' || kind === 'unchanged' || kind === 'unnoticed';
 }
 
-/** The properties that the original violates, although it shouldn't. */
+/** The properties that the unchanged protocol violates, although they are expected to hold. */
 export function unexpectedIn({ original }: MutateResult): readonly PropertyResult[] {
   const properties = original?.properties ?? [];
   return properties.filter(
@@ -197,7 +206,7 @@ class MutateRun {
   readonly #options: MutateOptions;
   readonly #pool: JobPool<MutantTask> | undefined;
   readonly #declared: Model;
-  /** The declared model, with a horizon added if it reads the clock. */
+  /** The unchanged model at the first size, with a horizon added if it reads the clock. */
   #model: Model;
   readonly #entries: readonly Entry[];
   readonly #retrySizes: readonly string[];
@@ -303,7 +312,10 @@ class MutateRun {
     return true;
   }
 
-  /** Tries the survivors, and the mutants that were cut off, at the later sizes. Returns whether it got to the end. */
+  /**
+   * Checks the survivors again at the further sizes, and the mutants whose search was cut off. Returns whether it got
+   * to the end.
+   */
   async retry(): Promise<boolean> {
     const tried = [this.#model.parameters];
     for (const size of this.#retrySizes) {
@@ -330,7 +342,7 @@ class MutateRun {
   }
 
   /**
-   * Checks the waiting mutants at one further size, and counts them in `retry`. Returns false if it was stopped early.
+   * Checks the uncaught mutants at one further size, and counts them in `retry`. Returns false if it was stopped early.
    */
   async #retryAt(
     model: Model,
@@ -351,10 +363,11 @@ class MutateRun {
         retry.why = 'no property holds there';
         return true;
       }
-      // The chart can depend on the parameters, so the same change may be at another position, or missing.
+      // List the mutants anew at this size. A chart can depend on the parameters, so the same change may be at another
+      // position, or missing.
       const mutants = mutantsOf(model);
-      // Start with the mutants that are known to behave differently: they most likely violate a property, and need no
-      // comparison.
+      // Start with the mutants that are known to behave differently from the original. They are the likeliest to
+      // violate a property, and needn't be compared with the original again.
       const differs = ({ result }: Entry) => Number(result.outcome.kind === 'unnoticed');
       const ordered = waiting.toSorted((one, other) => differs(other) - differs(one));
       const started = ordered.map((entry) => {
@@ -468,8 +481,8 @@ const weakestFirst: readonly MutantOutcome['kind'][] = [
 ];
 
 /**
- * The question to ask about a mutant at a further size. If the mutant is known to differ from the original, or was cut
- * off, its runs aren't compared again.
+ * What to check for a mutant at a further size. If the mutant is known to differ from the original, or its search was
+ * cut off, its runs aren't compared with the original's again.
  */
 function retryOf({ result: { outcome, allowed } }: Entry, mutant: Mutant): MutantQuestion {
   const isCompared = outcome.kind === 'unnoticed' || outcome.kind === 'cut off';
@@ -526,7 +539,7 @@ function chosen(all: readonly Mutant[], names: readonly string[] | undefined): r
 }
 
 /**
- * The reason for each survivor that the protocol allows.
+ * The declared reason for each mutant that the protocol allows to survive, by the mutant's name.
  *
  * @throws FaultlineError `FL108` if `survivors` isn't a list of `{ because, mutants }`.
  */

@@ -1,7 +1,9 @@
-/** The table of searches for callers that run on Node. It is a module of its own, so that the lab doesn't load zones. */
+/**
+ * The table of searches for callers that run on Node. It is a module of its own, so that the lab doesn't load zones.
+ */
 import { zonesPolicy } from './policies/zones.ts';
 import { portablePolicies } from './portable-policies.ts';
 import type { SearchPolicy } from './search-policy.ts';
 
-/** Every search. Earlier rows start first, and end last. */
+/** The policies of all searches. The searches of earlier rows start first, and end last. */
 export const allPolicies: readonly SearchPolicy[] = [zonesPolicy, ...portablePolicies];

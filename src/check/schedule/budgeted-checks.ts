@@ -30,13 +30,14 @@ import type { SearchPolicy } from './search-policy.ts';
 import { workLimits } from './work-limits.ts';
 
 /**
- * A bug may need more work of one process than all processes together can be given. In a timed model, no other search
- * would find it between two ticks, so a check with this many times the budget visits the short runs before a pass.
+ * Before a timed model passes within budgets, an extra check with this many times the budget visits its short runs. A
+ * bug may need one process to repeat a stimulus more often than a full check can allow all processes to. No other
+ * search would find such a bug if it lies between two ticks.
  */
 const shortRunsFactor = 4;
 /** The work that a check needs apart from its searches, such as for its tables and its result. */
 const setupWork = 30_000;
-/** The next higher budget is expected to take at least this many times the work of the last one. */
+/** The check with the next higher budget is expected to take at least this many times the work of the last check. */
 const growthFactorMin = 1.5;
 
 /** How a check with budgets has ended. */
@@ -51,7 +52,10 @@ interface Completed extends CompletedBudgets {
   readonly scopes: readonly NoRun[];
 }
 
-/** Tries sets of sources with a budget of 1. With the first that stops the growth, it raises the budget for as long as it gets turns. */
+/**
+ * Looks for stimuli and timers ("sources") whose budgets make an infinite model finite. It tries sets of sources with a
+ * budget of 1. With the first set that stops the growth, it raises the budget for as long as it gets turns.
+ */
 export class BudgetedChecks implements SlicedSearch {
   work = 0;
   readonly localSteps = 0;
@@ -60,16 +64,20 @@ export class BudgetedChecks implements SlicedSearch {
   readonly #ledger: CheckLedger;
   readonly #mayPass: () => boolean;
   readonly #rest: Pausable<void>;
-  /** The runs that any of the checks has found, and the violations that they couldn't confirm. */
+  /** The counterexamples and witnesses that the checks with budgets have found, and their unconfirmed violations. */
   #findings: Ledger = [];
   #completed: Completed | undefined;
   #running: CheckLedger | undefined;
   #progress = noProgress;
-  /** The work of the extra check with a much higher budget. It doesn't count toward the limits for raising the budget. */
+  /**
+   * The work of the extra check with a much higher budget. It doesn't count toward the limits for raising the budget.
+   */
   #shortRunsWork = 0;
   #shortRunsStart: number | undefined;
 
-  /** @param mayPass - Whether the model still seems to keep growing, so that a pass within budgets is the best result. */
+  /**
+   * @param mayPass - Whether the model still seems to keep growing, so that a pass within budgets is the best result.
+   */
   constructor(ledger: CheckLedger, mayPass: () => boolean) {
     this.#ledger = ledger;
     this.#mayPass = mayPass;
@@ -97,14 +105,18 @@ export class BudgetedChecks implements SlicedSearch {
       const ending = yield* this.#raiseBudget(sources);
       if (ending.kind === 'checked' || this.#completed?.isPassing === true) return;
       if (ending.kind === 'grows') {
-        // The model still grows with these sources, so their result would advise a higher budget that no check can finish.
+        // The model still grows although these sources have budgets, so forget the result with them. That result would
+        // advise a higher budget, which no check can finish.
         this.#completed = undefined;
         choice.addRun(ending.growth.sources(), sources);
       }
     }
   }
 
-  /** Checks with a budget of 1, 2, 3 and so on for some sources. Returns the ending of the last check. */
+  /**
+   * Checks the model again and again, with a rising budget for some stimuli and timers: 1, 2, 3 and so on. Returns how
+   * the last check has ended.
+   */
   *#raiseBudget(sources: readonly GrowthSource[]): Pausable<Ending> {
     let lastWork: number | undefined;
     let needsShortRuns = this.#ledger.model.time.timeouts === 'timed';
@@ -157,8 +169,8 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   /**
-   * The lowest budget that passes. In a timed model, time ends when a timer exceeds its budget, so that timer has to
-   * last until the longest wait has ended twice.
+   * The lowest budget for these stimuli and timers with which a property can hold in bounds. In a timed model, time
+   * stops when a timer exceeds its budget. So the budget of a timer must last for twice the model's longest delay.
    */
   #leastBudget(sources: readonly GrowthSource[]): number {
     const { model, reached } = this.#ledger;
@@ -202,12 +214,13 @@ export class BudgetedChecks implements SlicedSearch {
       ...listBudgets(model.budgets),
       ...sources.map(({ role, name }) => ({ role, name, max })),
     ]);
-    // The outer check runs the walks and `cheapest` itself. With a budget of 1, further grids would only delay the
-    // choice of the sources.
+    // A check with budgets leaves random walks and the search `cheapest` to the outer check that has started it. With a
+    // budget of 1, it also skips further grids, which would only delay the choice of the stimuli and timers to limit.
     const isUsed = (policy: SearchPolicy) =>
       !['budgets', 'cheapest', 'walks'].includes(policy.name) &&
       (max > 1 || policy !== gridsPolicy);
-    // If zones have decided the last budget, they start at once, unless they would look beyond the user's constraint.
+    // If the zone search has decided the model with the last budget, it starts at once with the next budget. It doesn't
+    // if the protocol has a constraint, because zones would look beyond that constraint.
     const byZones = this.#completed?.scopes.every(({ by }) => by === 'zones') === true;
     const prefersZones = byZones && open.length > 0 && model.protocol.constraint === undefined;
     return new Scheduler(
@@ -223,7 +236,10 @@ export class BudgetedChecks implements SlicedSearch {
     );
   }
 
-  /** Notes the violations of a check. Returns whether the whole check can stop at one of them. */
+  /**
+   * Keeps the traces that one check with budgets has found. Returns whether one is a violation that ends the outer
+   * check.
+   */
   #noteFindings({ ledger = [], properties, model }: CheckOutcome): boolean {
     const entries = properties.flatMap(
       ({ name, kind }) => judge(ledger, name, showsWitness(kind)).entry ?? [],
@@ -264,7 +280,10 @@ export class BudgetedChecks implements SlicedSearch {
   }
 }
 
-/** The budget to try after `max`. It doubles up to `least`, the lowest one that passes, and then rises by a quarter. */
+/**
+ * The budget to try after `max`. It doubles up to `least`, the lowest budget with which a property can hold in bounds,
+ * and then rises by a quarter.
+ */
 function nextBudget(max: number, least: number): number {
   return max < least ? Math.min(2 * max, least) : max + Math.ceil(max / 4);
 }
@@ -276,12 +295,18 @@ function growthOf(ledger: CheckLedger): ConfirmedGrowth | undefined {
   return ledger.fact(isEndless ? 'growth' : 'growing list')?.growth;
 }
 
-/** The counterexamples and witnesses among some entries. None counts as shortest, since higher budgets may allow a shorter one. */
+/**
+ * The counterexamples and witnesses among some entries. None counts as shortest, since higher budgets may allow a
+ * shorter one.
+ */
 function runsIn(entries: Ledger): readonly FoundRun[] {
   return ofKind(entries, 'run').map((run) => ({ ...run, isShortest: false }));
 }
 
-/** The entries for the properties that hold in a check with budgets, marked as resting on budgets that Faultline has chosen. */
+/**
+ * The entries for the properties that hold in a check with budgets, marked as resting on budgets that Faultline has
+ * chosen.
+ */
 function scopesIn(
   { ledger = [], properties }: CheckOutcome,
   budget: NonNullable<NoRun['budget']>,
@@ -296,7 +321,10 @@ function scopesIn(
   });
 }
 
-/** Whether a higher budget has lost a property, or only holds with a further limit, such as a grid. */
+/**
+ * Whether the result with a higher budget (`scopes`) is weaker than the `earlier` one: some property no longer holds,
+ * or only holds with a further limit, such as a grid.
+ */
 function isWeaker(scopes: readonly NoRun[], earlier: readonly NoRun[]): boolean {
   return earlier.some(({ property, within }) => {
     const later = scopes.find((one) => one.property === property)?.within;
@@ -304,7 +332,10 @@ function isWeaker(scopes: readonly NoRun[], earlier: readonly NoRun[]): boolean 
   });
 }
 
-/** Hands the waits that the budgets have cut off to the climb, which follows them without budgets. */
+/**
+ * The budgets may cut off a run before it reaches its liveness goal. This marks that run as a suspect in the result, so
+ * that the climb continues it without budgets and looks for a livelock.
+ */
 function withSuspects(result: PropertyResult): PropertyResult {
   if (result.cutOff === undefined || result.verdict !== 'holds in bounds') return result;
   const { trace } = result.cutOff;

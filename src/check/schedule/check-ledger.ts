@@ -28,7 +28,7 @@ export class CheckLedger {
   readonly variants: Variant[] = [];
   /** Every search that has been due, in the order in which they became due. */
   readonly searches: ScheduledSearch[] = [];
-  /** The transitions and the longest wait that any search has reached. */
+  /** The transitions that any search has taken, and the longest delay, such as a timeout, that any search has met. */
   readonly reached: Reached;
   /** The table of searches, as `settings.policies` gives it. Empty until the check needs more than its first search. */
   policies: readonly SearchPolicy[] = [];
@@ -37,11 +37,14 @@ export class CheckLedger {
   /** The limit or the interrupt by which the caller has stopped the whole check. */
   stop: EarlyEnding | undefined;
   /**
-   * An error in the spec that another search than the first has met. It is thrown at the end, unless the first search
-   * stops at a violation before it reaches the error.
+   * An error in the spec that a search other than the check's first search has met. The check throws it at the end,
+   * unless the first search stops at a violation before it reaches the error.
    */
   error: FaultlineError | undefined;
-  /** The error about a delay that isn't a multiple of the tick. From then on, only the searches that need no tick run. */
+  /**
+   * The error that a chart has used a delay that isn't a multiple of the tick. Once it is set, only the searches that
+   * need no ticks, such as zones, go on.
+   */
   oddDelay: FaultlineError | undefined;
 
   constructor(model: Model, options: AsyncCheckOptions, settings: SchedulerSettings) {
@@ -57,17 +60,17 @@ export class CheckLedger {
     return this.policies.some(({ name }) => name === 'zones');
   }
 
-  /** The newest variant that has one of these timings. */
+  /** The newest variant that treats time in one of the given ways, such as `'aging'`. */
   last(...timings: readonly Timing[]): Variant | undefined {
     return this.variants.findLast(({ timing }) => timings.includes(timing));
   }
 
-  /** The variant that the options describe. If the code reads the clock, it has a default horizon. */
+  /** The variant that the check's options describe. If the code reads the clock, Faultline has given it a horizon. */
   get primary(): Variant {
     return this.last('declared', 'horizon')!;
   }
 
-  /** The further grids of one direction so far, without those that were replaced. */
+  /** The variants so far whose grids improve in one direction, such as ever shorter ticks, except replaced ones. */
   gridsOf(direction: GridDirection): readonly Variant[] {
     const { variants } = this;
     const isReplaced = (variant: Variant) => variants.some(({ replaces }) => replaces === variant);
@@ -105,7 +108,10 @@ export class CheckLedger {
     return this.fact('completed budgets')?.isPassing === true;
   }
 
-  /** The entries that decide the verdicts: those of the searches, and one for each variant that a limit has cut short. */
+  /**
+   * The entries from which the verdicts are derived: those of the searches, and a `stopped` entry for each variant that
+   * a limit has cut short.
+   */
   get entries(): Ledger {
     const entries = entriesOfSearches(this.searches);
     const scopes = ofKind(entries, 'no run');
@@ -115,11 +121,14 @@ export class CheckLedger {
     const stops = this.variants.flatMap((variant): Ledger => {
       const { timing, limit } = variant;
       if (limit === undefined || variant.isOver) return [];
-      // A search without budgets has no end, so it may well reach a limit before the climb has ended.
+      // If the verdicts rest on budgets, a limit that has ended a search without budgets doesn't make them unknown.
+      // That search could never finish, so it may well reach a limit before the climb has ended.
       if (restsOnBudgets && (variant.isPrimary || timing === 'aging')) return [];
-      // This variant is the whole check, so the ending of the result shows the limit.
+      // The declared variant needs no `stopped` entry if Faultline has limited no scope: the variant is then the whole
+      // check, so the result's `ending` shows the limit.
       if (timing === 'declared' && !hasChosenLimit) return [];
-      // This variant only runs for its counts.
+      // Once aging has decided the model, the search up to the horizon only runs to count states. So a limit that ends
+      // that search changes no verdict.
       if (timing === 'horizon' && this.isDecidedByAging) return [];
       return [{ kind: 'stopped', by: limit }];
     });
@@ -137,7 +146,10 @@ export class CheckLedger {
     return Object.keys(this.model.properties).filter((name) => !closed.has(name));
   }
 
-  /** The scopes within which the unproved properties hold in bounds. Undefined unless all of these properties do. */
+  /**
+   * The scopes within which the unproved properties hold in bounds. Undefined unless all unproved properties hold in
+   * bounds.
+   */
   get passingScopes(): readonly Scope[] | undefined {
     if (!this.searches.some(({ outcome }) => outcome?.isExplored)) return undefined;
     const { unproved } = this;
@@ -188,7 +200,10 @@ export class CheckLedger {
     return aged?.isDecided === true && (!aged.hasCopyBound || aged.isViolated);
   }
 
-  /** Whether the default horizon can't pass, because some wait of the model is longer. */
+  /**
+   * Whether some delay of the model, such as a timeout, is at least as long as the horizon that Faultline has chosen.
+   * That horizon is then too short for the verdict `holds in bounds`.
+   */
   get outlastsHorizon(): boolean {
     const waitTicks = this.reached.longestWait?.ticks ?? 0;
     return this.readsClock && waitTicks >= this.primary.model.time.horizon!;

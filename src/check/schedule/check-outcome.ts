@@ -1,7 +1,7 @@
 /**
  * Builds the outcome of a check whose searches have ended. The verdicts come from the ledger alone. This file chooses
- * the search whose counts the outcome reports, and fills in the fields that describe single searches. Programs rely on
- * these fields, but no property's verdict does.
+ * the search whose numbers of states the outcome reports, and fills in the fields that describe single searches. Users'
+ * scripts read these fields, but no verdict depends on them.
  */
 import { partKey } from '../../searches/exercised-parts.ts';
 import { growthOf, setsWithEqualItems, type Growth } from '../../searches/growth.ts';
@@ -54,9 +54,10 @@ interface Judged {
 }
 
 /**
- * The verdicts of a check, with the counts of one of its searches.
+ * The outcome of a check: the verdicts from its ledger, with the numbers of states of one of its searches.
  *
- * @throws SpecError for an error that a search has met. FaultlineError `FL213` if only zones could run, and they have failed.
+ * @throws SpecError for an error that a search has met. FaultlineError `FL213` if only zones could run, and they have
+ *   failed.
  */
 export function outcomeOf(ledger: CheckLedger): CheckOutcome {
   requireResult(ledger);
@@ -97,7 +98,8 @@ function requireResult(ledger: CheckLedger): void {
     violations.length > 0 && primary.first?.state === 'finished' && primary.isViolated;
   if (error !== undefined && !hasStopped) throw error;
   const zones = ledger.last('zones')?.first;
-  // If a delay doesn't fit the tick, only zones can give a result. Budgets can't pass, because the climb needs ticks.
+  // If a delay isn't a multiple of the tick, only zones can give a result. A result within budgets would need the climb
+  // to look beyond them, and the climb needs ticks.
   const hasRun = violations.length > 0;
   if (!oddDelay || (zones?.outcome && (hasRun || ledger.isFinal || (stop ?? zones.limit)))) return;
   const why = zones?.outcome?.zones!.why ?? zones?.status.unsuited ?? 'some properties need ticks';
@@ -115,7 +117,8 @@ function judged(ledger: CheckLedger, preferred?: Variant): Judged {
   const { model, searches, stop, options } = ledger;
   const first = preferred?.searches.flatMap((one) => one.entries) ?? [];
   const all = [...new Set([...first, ...ledger.entries])];
-  // A violation in whole ticks counts once no finer grid has dismissed it. After an early end, no finer grid was tried.
+  // A violation that was found in whole ticks becomes a verdict if no finer grid has dismissed it. If the check has
+  // ended early, no finer grid was tried, so such a violation only counts for a property that has a trace anyway.
   const isEarly = stop !== undefined || (!options.keepGoing && ledger.violations.length > 0);
   const shown = ofKind(all, 'run').map(({ property }) => property);
   const confirmed = confirmationsOf(all).filter((one) => !isEarly || shown.includes(one.property));
@@ -156,7 +159,10 @@ function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): bool
   );
 }
 
-/** The variant whose counts the check reports. Its searches must agree with the verdict, and ticks go before zones. */
+/**
+ * The variant whose numbers of states the check reports. Its searches must agree with the verdict, and a search in
+ * ticks is preferred to the zone search.
+ */
 function countedVariant(ledger: CheckLedger, found: Judged): Variant {
   if (restsOnBudgets(ledger, found)) return ledger.last('budgets')!;
   const best = bestInTicks(ledger, found);
@@ -168,7 +174,7 @@ function countedVariant(ledger: CheckLedger, found: Judged): Variant {
   const aged = ledger.last('aging');
   const violated = [best, zones].find(({ isViolated }) => isViolated);
   if (verdict === 'violated' && violated) return violated;
-  // The check reports the counts in ticks even after a proof by zones, if the search in ticks has visited all states.
+  // If a search in ticks has visited all states, the check reports its numbers of states, even after a proof by zones.
   const { isBounded, isExplored, bound } = mainOf(best)!;
   const isWhole = aged !== undefined && best.isDecided && isExplored && !bound;
   if (isWhole && (best !== aged || !isBounded)) return best;
@@ -189,7 +195,8 @@ function bestInTicks(ledger: CheckLedger, { verdict, grounds }: Judged): Variant
     ...[decided(aged), lastOf('longer grid'), primary, aged],
     ...[lastOf('older grid'), lastOf('finer grid')],
   ].filter((one): one is Variant => one !== undefined && mainOf(one) !== undefined);
-  // A violation that a finer grid has dismissed is no reason to report other counts, unless it has stopped the search.
+  // Report the numbers of states of a variant that agrees with the verdict. If the check isn't violated, a variant
+  // whose violation was later dismissed only qualifies with `keepGoing`, since its search has otherwise stopped early.
   const agrees = (one: Variant) =>
     verdict === 'violated'
       ? one.timing !== 'finer grid' && one.isViolated
@@ -220,7 +227,10 @@ function mainOf(variant: Variant): CheckOutcome | undefined {
   return covered ?? explored ?? (finished[0] ?? cut ?? ended[0])?.outcome;
 }
 
-/** Adds to the outcome of a covering search what only a search of single states has seen: deadlocks, and premises that read messages. */
+/**
+ * Adds to the outcome of a covering search what only a search of single states has seen: deadlocks, and premises that
+ * read messages.
+ */
 function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutcome {
   const measureCoverage = once(() => {
     const coverage = covered.measureCoverage();
@@ -235,13 +245,16 @@ function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutco
   return { ...covered, endStates: other.endStates, measureCoverage, ...ofBound };
 }
 
-/** The outcome of the search that has come furthest on a variant, with the ending and the tables of all its searches. */
+/**
+ * The outcome of the search that has come furthest on a variant, with the ending and the tables of all its searches.
+ */
 function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): CheckOutcome {
   const main = mainOf(variant)!;
   const searches = variant.searches;
   if (variant.timing === 'zones') return main;
   if (variant.timing === 'budgets') return withChosenBound(ledger, [], main);
-  // If a limit has ended the only search, the result names that limit, even if the states so far contain a violating cycle.
+  // If a limit has ended the only search, the result names that limit, even if the states so far contain a violating
+  // cycle.
   const hasOwnEnding = ({ state }: ScheduledSearch) =>
     state === 'finished' || isCutShort(main.ending);
   if (searches.length === 1 && searches.every(hasOwnEnding)) return main;
@@ -276,7 +289,10 @@ function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['endi
   return isOver && (ledger.options.keepGoing === true || !isViolated) ? 'complete' : 'stopped';
 }
 
-/** What keeps growing, if anything, with the budgets or the bound that the check has completed. */
+/**
+ * The value that keeps growing, if any, for the result. It suggests the budgets or the bound within which the check has
+ * covered all runs.
+ */
 function confirmedGrowth(
   ledger: CheckLedger,
   { budgets }: CheckOutcome['model'],
@@ -288,7 +304,10 @@ function confirmedGrowth(
   return growth ? [growthOf(growth, limit)] : [];
 }
 
-/** Adds what keeps growing, the bound that was completed, and the transitions that were only taken beyond that bound or the budgets. */
+/**
+ * Completes the outcome of a check that Faultline has limited by budgets or a bound on runs. It adds the values that
+ * keep growing, the highest bound that was fully searched, and a doubt about transitions that only longer runs take.
+ */
 function withChosenBound(
   ledger: CheckLedger,
   searches: readonly ScheduledSearch[],
@@ -323,8 +342,8 @@ function withChosenBound(
 }
 
 /**
- * The known steps and the coverage to report. If a run between two ticks has decided a property, they come from the
- * search that has found it, because that run may exercise further parts of the charts.
+ * The computed steps and the coverage that the result reports. If zones or a further grid have found a run that the
+ * main search has missed, both come from that other search, because its run may exercise further parts of the charts.
  */
 function exercisedIn(counted: Variant, main: CheckOutcome, { grounds }: Judged) {
   const finder = grounds.find(
@@ -339,14 +358,18 @@ function exercisedIn(counted: Variant, main: CheckOutcome, { grounds }: Judged) 
   return { knownSteps, measureCoverage };
 }
 
-/** How the check has ended: as the search whose counts it reports, unless a limit has cut short another search that was needed. */
+/**
+ * The `ending` of the check's result. It is that of `main`, the search whose numbers of states are reported, unless a
+ * limit has cut short another search that the verdicts needed.
+ */
 function endingOf(ledger: CheckLedger, main: CheckOutcome, { entries, verdict }: Judged) {
   const { ending, hasGivenUp } = main;
   if (verdict === 'violated') return hasGivenUp ? 'stopped' : ending;
   const limits = ofKind(entries, 'stopped').flatMap(({ by }) => (by === 'work' ? [] : by));
   const lastStop = verdict === 'unknown' ? ledger.stop : undefined;
   const limit = limits.includes('interrupted') ? 'interrupted' : (limits[0] ?? lastStop);
-  // Unless some search has covered all runs, the one that was stopped might have found an error in a chart.
+  // A limit is only ignored if the verdict is known and some search has covered all runs. Otherwise, the search that
+  // the limit has stopped might still have found an error in a chart.
   if (limit === undefined || (verdict !== 'unknown' && ledger.hasAllRuns)) return ending;
   return !isCutShort(ending) || limit === 'interrupted' ? limit : ending;
 }
@@ -396,7 +419,8 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolea
   const isCut = ledger.variants.some(({ limit, isOver }) => limit && !isOver);
   const isHeldBack = zones?.fact('no proof by zones')?.isBoundTheCause === true;
   if (why === undefined || ledger.stop || isCut || isHeldBack) return undefined;
-  // A higher bound is no help if a search in ticks has given up already.
+  // The model counts as too large for ticks if aging or the search up to the horizon has given up. Advice to raise a
+  // bound would then be no help.
   const hasGivenUp = (one: Variant | undefined) => one && !one.whyUnsearchable && !one.isOver;
   const aged = ledger.last('aging');
   const isTooLarge =
@@ -405,7 +429,10 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolea
   return isTooLarge && (main.hasGivenUp ?? isShort) ? doubt : undefined;
 }
 
-/** What each search has done, if several have taken turns or a random run has decided a property. */
+/**
+ * The field `searches` of the result: what each search has done. It is left out if one search has done all that
+ * matters, and neither random runs, zones nor chosen budgets have decided a property.
+ */
 function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) {
   const isApart = counted.timing === 'zones' || counted.timing === 'budgets';
   const own = isApart ? ledger.searches : counted.searches;
@@ -442,7 +469,7 @@ function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) 
   return { searches: reports };
 }
 
-/** The states that a search has found within the highest budgets that the check has chosen. */
+/** The number of states that the named search has found within the highest budgets that the check has chosen. */
 function statesInBudgets(ledger: CheckLedger, name: SearchName): number {
   const outcome: CheckOutcome | undefined = ledger.last('budgets')?.outcomes[0];
   const { searches = [{ name: 'plain', states: outcome?.distinctStates ?? 0 }] } = outcome ?? {};
@@ -478,7 +505,7 @@ function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?
   return { aging: { ...counts, verdict: 'unknown', why: reason, horizon } };
 }
 
-/** Why aging hasn't decided a model for all time, as a clause. */
+/** Why aging hasn't decided a model for all time, as a clause such as "the search for all time was interrupted". */
 function whyNotAged(ledger: CheckLedger, aged: Variant): string | undefined {
   const growth = ledger.fact('growth')?.growth;
   const { limit } = aged;

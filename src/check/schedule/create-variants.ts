@@ -26,7 +26,10 @@ export function firstVariant(ledger: CheckLedger): Variant {
   return new Variant(ledger, { timing: 'declared', model, options });
 }
 
-/** The variant with a default horizon. The horizon is so long that no run within a bound on events reaches it. */
+/**
+ * The variant with a horizon that Faultline has chosen: `ticks`, or more if the user has set `eventsMax`, so that no
+ * run within that bound reaches the horizon.
+ */
 function withHorizon(ledger: CheckLedger, ticks: number, replaces?: Variant): Variant {
   const { model, options } = ledger;
   const { checkpoint, eventsMax = 0 } = options;
@@ -54,7 +57,8 @@ export function furtherVariant(
   const { keepGoing, compareAll, ignored, isPauseDue, mutant } = ledger.options;
   const options: AsyncCheckOptions = {
     search: agesFirst === true ? 'auto' : undefined,
-    // Further grids end within seconds anyway. A limit on their states would only keep the check from passing.
+    // Of the added variants, only aging gets the caller's `statesMax`. Further grids end within seconds anyway, and a
+    // limit on their states would only turn a pass into `unknown`.
     statesMax: timing === 'aging' ? statesMax : undefined,
     ...{ eventsMax, depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant },
   };
@@ -65,7 +69,10 @@ export function furtherVariant(
   return variant;
 }
 
-/** The clock settings of a further variant. `onBetweenTicks` is called if a step gives another result half a tick later. */
+/**
+ * The clock settings of a variant that the schedule adds. `onBetweenTicks` is called if a step gives another result
+ * when it is repeated half a tick later.
+ */
 function clocksFor(
   ledger: CheckLedger,
   timing: Timing,
@@ -74,12 +81,13 @@ function clocksFor(
 ): Model['clocks'] {
   if (timing === 'aging') return { ages, onBetweenTicks };
   if (ages !== undefined) return { ages, skipsWaits: ledger.options.eventsMax === undefined };
-  // If aging has finished, it has already repeated every step half a tick later, so a longer grid needn't.
+  // A grid with a longer horizon repeats each step half a tick later, to see if moments between ticks matter. It
+  // needn't if aging has decided the model, because aging has already made that test.
   return timing === 'longer grid' && !ledger.isDecidedByAging ? { onBetweenTicks } : undefined;
 }
 
 /**
- * Handles an error of a search that only shows that time has to be treated in another way.
+ * Handles an error that only shows that a search needs another treatment of time, such as a longer horizon.
  *
  * @returns The variants to go on with. Undefined for any other error.
  */
@@ -105,11 +113,13 @@ function variantsAfterErrorInTicks(
   const { primary } = ledger;
   const longer = (horizon = 0) =>
     horizon > (primary.model.time.horizon ?? 0) ? [withHorizon(ledger, horizon, primary)] : [];
-  // The moments between two ticks may need a clock, a delay or a number of initial states that a grid doesn't have.
+  // These errors only show that a further grid doesn't suit the model. On that grid, the model needs a horizon, has a
+  // delay that isn't a multiple of the tick, or has too many cases to check, such as too many initial states.
   const isUnfit = asked !== undefined || isOddDelay(error) || error.code === 'FL109';
   const why = `the search for all time has met an error (${error.problem.replace(/\.$/, '')})`;
   if (timing === 'aging') {
-    // A trace of aging has no real times. So a search with a long enough horizon finds the error again, and reports it.
+    // Aging can't report the error itself, because its trace has no real clock times. So aging gives up, and a search
+    // with a long enough horizon finds the error again and reports it.
     const steps = error instanceof SpecError ? error.trace.steps : [];
     const tickCount = steps.filter(({ action }) => action.kind === 'tick').length;
     return [...giveUp(variant, why), ...longer(tickCount + 1)];

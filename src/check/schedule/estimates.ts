@@ -1,22 +1,28 @@
 /**
- * Estimates whether a search will finish, and which prover of a variant is ahead. The estimates use counts and never the
- * clock, so a busy computer makes the same choices.
+ * Estimates whether a search will finish, and which prover of a variant is ahead. The estimates use counts and never
+ * the clock, so a busy computer makes the same choices.
  */
 import { isCoverable } from '../../engine/system/unbounded-messages.ts';
 import type { ScheduledSearch } from './search-policy.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
-/** With more states, the plain search takes minutes and gigabytes. */
+/** A model with more states than this is too large for the plain search, which would take minutes and gigabytes. */
 const plainStatesMax = 50_000_000;
 /**
  * The symbolic search is ahead if it finds this many times the states of the plain search for the same work. The factor
  * is high, because its last states cost most.
  */
 const symbolicLeadFactor = 8;
-/** If the symbolic search leads by this factor, its trial is extended. */
+/**
+ * A new symbolic search keeps nearly all the work for longer if it finds this many times the states of the plain search
+ * for the same work.
+ */
 const symbolicTrialFactor = 2;
-/** In a finite model, a long covering search stays ahead only while it has had less than this fraction of its variant's work. */
+/**
+ * In a finite model, a covering search that has done more than `workLimits.long` is only favored while its work is less
+ * than this fraction of all work on its variant.
+ */
 const coveringFraction = 0.25;
 /** Two searches count as equally large if one has this fraction of the other's states up to the same depth. */
 const sameSizeFraction = 0.9;
@@ -25,17 +31,21 @@ const hopefulFactor = 10;
 /** The memory to assume if the caller has set no limit: 32 GiB. */
 const defaultBytesMax = 2 ** 35;
 
-/** Whether a search is the likeliest to decide the open properties of a variant whose data doesn't grow. */
+/**
+ * Whether a search is the likeliest of its variant to decide the open properties. It assumes that no process's data
+ * keeps growing.
+ */
 export function isAhead(search: ScheduledSearch): boolean {
   const { variant, policy } = search;
   const { running } = variant;
   const symbolic = running.find((one) => one.policy.stores === 'sets of states');
-  // The symbolic search has all states, and only has to decide the properties.
+  // If the symbolic search has found all states, it only has to decide the properties, so no other search is ahead.
   if (symbolic?.status.hasVerdicts === true) return search === symbolic;
-  // Only a search that doesn't store each copy of a message can finish.
+  // If there are too many messages in flight to store each copy, only the covering or the bounded search is ahead.
   if (favorsCovering(variant)) return policy.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
-  // The states of a reduced search stand for an unknown number of others, so it stays ahead beside the symbolic search.
+  // If the symbolic search is far faster than the plain search, it is ahead. The deepest search that uses a reduction
+  // stays ahead beside it: each of its states stands for an unknown number of others, so the two can't be compared.
   if (symbolic !== undefined && leadsBy(symbolicLeadFactor, symbolic))
     return search === symbolic || (search === deepest && deepest !== variant.first);
   return search === (deepest ?? symbolic ?? search);
@@ -51,12 +61,14 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   if (search === variant.first || policy.proves !== 'all states') return false;
   const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
-  // A search that stores each copy of a message can't finish, so it needs no trial.
+  // If ever more messages can be in flight, a search that stores each copy can't finish, so it gets no trial.
   if (hasUnboundedMessages(variant)) return policy.stores === 'any number of copies';
   return decidesAllOpen(search);
 }
 
-/** Whether a search has more states than the first search of its variant, and `factor` times as many for the same work. */
+/**
+ * Whether a search has more states than the first search of its variant, and `factor` times as many for the same work.
+ */
 function leadsBy(factor: number, { status, work, variant: { first } }: ScheduledSearch): boolean {
   return status.states > first!.status.states * Math.max(1, (factor * work) / first!.work);
 }
@@ -69,7 +81,8 @@ function favorsCovering(variant: Variant): boolean {
   const covering = variant.running.find(({ policy }) => policy.stores === 'any number of copies');
   if (covering === undefined) return false;
   if (hasUnboundedMessages(variant)) return true;
-  // In a finite model, the covering search may have as many states as the other searches.
+  // In a finite model, the covering search may have as many states as the other searches. So it is only favored for a
+  // while, and only if it can decide all open properties of a model that is too large for the plain search.
   return (
     covering.knows('unbounded messages') &&
     !variant.hasOpen((property) => !isCoverable(property)) &&
@@ -86,10 +99,11 @@ function statesMinOf({ searches }: Variant): number {
 /** Whether ever more messages that are not obsolete can be in flight, so that no search can store every state. */
 export function hasUnboundedMessages({ model, searches, ledger }: Variant): boolean {
   if (model.network.order !== 'unordered') return false;
-  // Messages with a timestamp all differ, so no search sees a loop that adds copies. Only the climb notices them.
+  // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp all differ, so no
+  // other search sees a loop that adds copies of one message.
   if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
     return true;
-  // A search without obsolete messages may be finite although the plain one is not.
+  // Ask the search that drops obsolete messages, if there is one: it may be finite although the plain search is not.
   const reduced = searches.find(({ policy }) => policy.stateCost && policy.dropsObsolete);
   const smallest = reduced && !reduced.knows('no obsolete messages') ? reduced : searches[0]!;
   const covering = searches.filter(({ policy }) => policy.stores === 'any number of copies');
@@ -106,8 +120,8 @@ export function deepestOf(searches: readonly ScheduledSearch[]): ScheduledSearch
 }
 
 /**
- * Whether a search is bound to reach a limit that has ended another search, because both have about as many states up
- * to the same depth.
+ * Whether a search will probably run into a limit, such as `statesMax`, that has already ended another search. That is
+ * assumed if it has about as many states as the other search up to the same depth, or more.
  */
 export function willReachLimit(search: ScheduledSearch): boolean {
   return search.variant.searches.some((other) => {
@@ -124,12 +138,17 @@ function statesAtSameDepth(one: ScheduledSearch, other: ScheduledSearch): [numbe
   return [levels[depth] ?? 0, otherLevels[depth] ?? 0];
 }
 
-/** For each depth that a breadth-first search has reached, the number of states before that depth. Empty for other searches. */
+/**
+ * For each depth that a breadth-first search has reached, the number of states before that depth. Empty for other
+ * searches.
+ */
 export function levelsOf(search: ScheduledSearch): readonly number[] {
   return search.fact('levels')?.statesBefore ?? [];
 }
 
-/** The work that a breadth-first search will have done at its end, if the trend of its levels holds. */
+/**
+ * An estimate of the total work of a breadth-first search at its end, from how its number of states per depth develops.
+ */
 export function workAtEnd({ progress: { distinct, remaining }, work }: ScheduledSearch): number {
   return work * (1 + (remaining?.max ?? Infinity) / distinct);
 }
@@ -141,8 +160,8 @@ export function isHalfDone(search: ScheduledSearch): boolean {
 }
 
 /**
- * Whether the prover that is ahead on a variant will probably finish. A breadth-first search is judged by the trend of
- * its levels, and any other search by its verdicts and the work so far.
+ * Whether the most promising prover of a variant will probably finish. A breadth-first search is judged by how its
+ * number of states per depth develops. Any other search is likely to finish if it has verdicts, or hasn't run for long.
  */
 export function isEndInSight(variant: Variant): boolean {
   const ahead = variant.running.filter((one) => one.policy.proves !== 'nothing' && isAhead(one));
@@ -153,7 +172,10 @@ export function isEndInSight(variant: Variant): boolean {
   );
 }
 
-/** False if the states of a plain search are proved to be infinitely many, or too many for the memory. */
+/**
+ * Whether a plain search may visit all states. False if they are proved to be infinitely many, or too many for the
+ * memory.
+ */
 export function canVisitAll(search: ScheduledSearch): boolean {
   const bytes = (search.fact('levels')?.stateBytes ?? 0) * statesMinOf(search.variant);
   return !search.knows('unbounded messages') && bytes <= bytesMaxOf(search.variant);

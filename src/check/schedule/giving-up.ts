@@ -1,4 +1,7 @@
-/** Decides when all searches of a variant end together: because it is settled, or because it gives up. */
+/**
+ * Decides when all searches of a variant end together: because the variant needs no more work, or because further work
+ * is unlikely to give a result.
+ */
 import { bytesMaxOf, isAhead, isEndInSight, isHalfDone, levelsOf } from './estimates.ts';
 import { mayChooseBound } from './infinite-models.ts';
 import { needsHelp } from './needs-help.ts';
@@ -6,7 +9,7 @@ import type { CheckLedger } from './check-ledger.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
-/** Whether a variant is settled or gives up, so that its verdicts get no more work. */
+/** Whether the searches of a variant should stop working on its verdicts: they are done, out of work, or giving up. */
 export function isClosed(variant: Variant): boolean {
   return isSettled(variant) || givesUp(variant);
 }
@@ -16,7 +19,10 @@ export function isSettled(variant: Variant): boolean {
   return variant.ledger.isFinal || variant.isOver || exceedsCallersWork(variant);
 }
 
-/** Whether a variant has used up the caller's `workMax`. The work of a plain search that is wanted and can finish doesn't count. */
+/**
+ * Whether a variant has used up the caller's `workMax`. The work of the plain search is exempt if the caller wants its
+ * result, and it isn't known to have unbounded messages.
+ */
 export function exceedsCallersWork(variant: Variant): boolean {
   const { first, ledger } = variant;
   const isWanted = variant.wantsPlainResult || !variant.isPrimary;
@@ -26,31 +32,35 @@ export function exceedsCallersWork(variant: Variant): boolean {
 
 /** Whether the searches of an undecided variant give up. The policy of its first search decides that. */
 export function givesUp(variant: Variant): boolean {
-  // A search is still shortening a counterexample, which must not be lost.
+  // No variant gives up while one of its searches is shortening a counterexample, which would be lost.
   if (variant.running.some(({ status }) => status.hasFinding)) return false;
   return variant.first!.policy.givesUpOn!(variant);
 }
 
 /**
- * Whether a variant has had its work, and no end is in sight.
+ * Whether the searches of a variant should give up, because they have used up their work and none is half done.
  *
  * @param workMaxOf - Gives the work that the variant may have.
  */
 export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) => number): boolean {
   const { first, running, work, ledger } = variant;
   if (first!.state === 'abandoned' && running.length === 0) return true;
-  // The search with a bound has its own limits on work.
+  // If something keeps growing, the variant doesn't give up here: the search with a bound has its own limits on work.
   if (mayChooseBound(variant)) return false;
   if (work < workLimits.clocks.unlikely) return false;
-  // Giving up now would waste more work than it saves.
+  // If a search is half done, the variant goes on, because giving up now would waste more work than it saves.
   if (running.some(isHalfDone)) return false;
   const workMax = workMaxOf(variant);
   if (work >= workMax) return true;
-  // Each tick of a long wait is a level of the search, so the trend shows early that the search won't get through.
+  // A variant may give up early if the model has a very long delay. Each tick of that delay adds a level to the
+  // breadth-first search, so it is soon clear whether the search can reach the delay's end.
   return mayGiveUpEarly(variant) && ledger.reached.waitsLong && isWaitTooLong(variant, workMax);
 }
 
-/** Whether the plain search wouldn't get through the longest wait, even if its levels stopped growing now. */
+/**
+ * Whether the plain search would run out of work or memory before the model's longest delay has passed, even if each
+ * further tick added no more states than the last one.
+ */
 function isWaitTooLong(variant: Variant, workMax: number): boolean {
   const { running, ledger } = variant;
   const plain = variant.first!;
@@ -65,8 +75,8 @@ function isWaitTooLong(variant: Variant, workMax: number): boolean {
 }
 
 /**
- * Whether a variant may give up before it has had its work. It may not if `statesMax` or a constraint limits its
- * search, or if an option has named that search.
+ * Whether the searches of a variant may give up before they reach their limit on work. They may not if `statesMax` or a
+ * constraint limits them, or if an option has asked for a particular search.
  */
 export function mayGiveUpEarly(variant: Variant): boolean {
   const { options, model } = variant.ledger;
@@ -74,7 +84,9 @@ export function mayGiveUpEarly(variant: Variant): boolean {
   return !isNamed && (options.statesMax ?? model.protocol.constraint) === undefined;
 }
 
-/** Whether a search in ticks would have millions of states, because the model has many zones and a long wait. */
+/**
+ * Whether a search in ticks would have millions of states, because the model has many zones and a delay of many ticks.
+ */
 export function hasTooManyTicks(ledger: CheckLedger): boolean {
   return ledger.fact('zone count')?.isHigh === true && ledger.reached.hasLongWait;
 }

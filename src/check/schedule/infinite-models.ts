@@ -1,4 +1,6 @@
-/** The rules that several policies share about a model in which something keeps growing, such as a counter or a queue. */
+/**
+ * The rules that several policies share about a model in which something keeps growing, such as a counter or a queue.
+ */
 import type { ConfirmedGrowth } from '../../searches/growth.ts';
 import type { CheckLedger } from './check-ledger.ts';
 import { isHalfDone } from './estimates.ts';
@@ -11,7 +13,8 @@ export function growthIn({ ledger, timing, first }: Variant): ConfirmedGrowth | 
     first !== undefined &&
     first.work >= workLimits.clocks.horizonBeforeGrowth &&
     !isHalfDone(first);
-  // A horizon ends most growth, so the search up to a horizon may well finish.
+  // A horizon ends most growth. So growth is ignored for the search up to a horizon, until that search has run for a
+  // while and is still far from its end.
   if (timing === 'horizon' && !isFarFromEnd) return undefined;
   return ledger.fact('growth')?.growth;
 }
@@ -21,10 +24,11 @@ export function mayChooseBound(variant: Variant): boolean {
   const { options, timing, ledger } = variant;
   if (growthIn(variant) === undefined || variant.isFurtherGrid || !variant.allowsHelpers)
     return false;
-  // A mutant gets the bound of its original.
+  // Faultline chooses no bound for a mutant, because a mutant is checked within the bound of the original protocol.
   if (options.mutant !== undefined) return false;
   if (timing !== 'horizon') return true;
-  // A bound with aging covers all time, so the default horizon needs no bound while aging runs or has one.
+  // A bound on the runs of aging gives a result for all time. So the variant with a horizon only gets a bound of its
+  // own if aging isn't running, and hasn't completed a bound.
   const aged = ledger.last('aging');
   return (
     aged === undefined || (aged.running.length === 0 && !aged.outcomes.some((one) => one.bound))
@@ -34,7 +38,8 @@ export function mayChooseBound(variant: Variant): boolean {
 /** Whether budgets or a bound are the best result to expect from a variant, because no search is likely to prove it. */
 export function needsBound(variant: Variant): boolean {
   if (!mayChooseBound(variant)) return false;
-  // If only messages grow, a search that needn't store all their copies may still finish.
+  // If only the messages in flight grow, a search that needn't store all their copies may still give a proof. The bound
+  // waits for such a search for a while.
   const mayFinish = variant.running.some(
     (search) =>
       search.policy.stores === 'any number of copies' ||
@@ -46,35 +51,45 @@ export function needsBound(variant: Variant): boolean {
   return !(growthIn(variant)!.isOfMessages && mayFinish && isEarly);
 }
 
-/** Whether the result of a variant will rest on budgets or on a bound that Faultline has chosen, unless it is unknown. */
+/**
+ * Whether the result of a variant will rest on budgets or on a bound that Faultline has chosen, unless it is unknown.
+ */
 export function endsAtBound(variant: Variant): boolean {
   return needsBound(variant) && !isCutByStates(variant);
 }
 
 /**
- * Whether the user's limit on states has ended a search, so that no bound that Faultline chooses may pass. A caller that
- * sets `workMax`, such as `mutate`, has chosen that limit itself.
+ * Whether the user's `statesMax` has ended a search of a variant. The verdict is then `unknown`, even if a property
+ * holds within a bound that Faultline has chosen. A caller that sets `workMax`, such as `mutate`, has set `statesMax`
+ * itself, so that limit doesn't count.
  */
 export function isCutByStates({ searches, ledger }: Variant): boolean {
   return searches.some(({ limit }) => limit === 'statesMax') && !ledger.settings.workMax;
 }
 
-/** Whether the check is still looking for budgets that pass, or raises them. */
+/**
+ * Whether the check is still trying budgets of its own choice: looking for some within which the properties hold, or
+ * raising them.
+ */
 export function triesBudgets({ searches }: CheckLedger): boolean {
   return searches.some(
     ({ name, state, share }) => name === 'budgets' && state === 'running' && share?.isAwaited,
   );
 }
 
-/** Whether the climb still follows a rising value that may have a maximum, so that the model may be finite after all. */
+/**
+ * Whether the climb still follows a rising value that may have a maximum, so that the model may be finite after all.
+ */
 export function mayHaveCeiling(ledger: CheckLedger): boolean {
   const trend = ledger.fact('trend');
   if (trend === undefined || !(trend.isRising || trend.seeksCeiling)) return false;
   const highest = Math.abs(ledger.fact('likely growth')?.growth.most ?? Infinity);
   const counterMax = ledger.fact('comparisons')?.counterMax ?? 0;
-  // A constant of the code may stop the value. A number that rises in large steps may end at up to twice that constant.
+  // The value may still have a maximum while it is at most twice the highest constant with which the code compares a
+  // counter. A number that rises in large steps can overshoot the constant that stops it.
   if (highest <= 2 * counterMax) return true;
-  // A number can also be bounded by another one, such as `done` by `left`. That only matters for exact counts.
+  // A number can also be limited by another one, as when `done` only rises while `left` falls. The check only waits to
+  // find that out if the caller wants the plain search's exact number of states.
   const wantsCounts =
     ledger.primary.wantsPlainResult && !ledger.readsClock && !ledger.options.endsAtProof;
   return wantsCounts && (trend.isRising || ledger.work('endless') < workLimits.climb.forCeiling);

@@ -1,4 +1,6 @@
-/** Decides when the plain search needs help. A helper is a search that joins it on the same variant, such as covering. */
+/**
+ * Decides when the plain search needs help. A helper is a search that joins it on the same variant, such as covering.
+ */
 import type { CheckLedger } from './check-ledger.ts';
 import { bytesMaxOf, canVisitAll, isHalfDone, workAtEnd } from './estimates.ts';
 import { growthIn, mayChooseBound } from './infinite-models.ts';
@@ -6,11 +8,17 @@ import type { ScheduledSearch } from './search-policy.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
-/** With fewer states than this, the model may be small and only have slow steps, so helpers wait longer. */
+/**
+ * While the plain search has fewer states than this, helpers start later: the model may be small and only have slow
+ * steps.
+ */
 const smallStatesMax = 100_000;
 /** Helpers start once the caller has used this fraction of its time, such as the timeout of a test. */
 const lateFraction = 1 / 3;
-/** The trend of the levels is rough, so a model only seems too large if it is predicted to need this many times the memory. */
+/**
+ * A model only counts as too large if it is predicted to need this many times the available memory, because the
+ * prediction from the states per depth is rough.
+ */
 const tooLargeFactor = 100;
 
 /** Whether other searches should join the first search of a variant now. */
@@ -18,34 +26,40 @@ export function needsHelp(variant: Variant): boolean {
   const [plain, helper] = variant.searches;
   if (plain === undefined || !variant.allowsHelpers) return false;
   if (helper !== undefined) return true;
-  // Something keeps growing, so the plain search can't finish.
+  // If something keeps growing, the plain search can't finish, so it needs help.
   if (mayChooseBound(variant)) return true;
-  // The plain search has found a loop that adds messages.
+  // If the plain search has found a loop that adds messages, it can't finish, so it needs help.
   if (plain.knows('unbounded messages')) return true;
-  // The climb has seen ever more messages in flight.
+  // If the climb has seen ever more messages in flight, the plain search can't finish, so it needs help.
   if (variant.ledger.fact('growth')?.growth.isOfMessages === true) return true;
-  // The helpers for a finite model can't let stored times age.
+  // A variant with aging gets no help just for being slow: the helpers that speed up a finite model, such as the
+  // symbolic search, don't support aging.
   if (!variant.isPrimary) return false;
-  // If a limit has ended the plain search in its first second, there is no room for the tables of other searches.
+  // If a limit has ended the plain search within about a second of work, no helper starts: so low a limit leaves no
+  // room for the tables of other searches.
   if (plain.state !== 'running') return plain.work >= workLimits.plain.alone;
-  // The plain search may miss the caller's deadline.
+  // If the plain search may miss the caller's deadline, it needs help.
   if (isLate(plain, lateFraction)) return true;
   return isSlow(plain);
 }
 
-/** Whether the plain search has had its time alone, and isn't expected to end soon. */
+/** Whether the plain search has run alone for long enough to get helpers, and isn't expected to end soon. */
 function isSlow(plain: ScheduledSearch): boolean {
   const { alone, aloneUntilEnd, aloneIfWanted, aloneUntilEndIfWanted } = workLimits.plain;
-  // No helper makes the steps of a chart faster.
+  // A search with few states doesn't count as slow yet. Its time goes into the charts' steps, which no helper speeds
+  // up.
   if (plain.status.states < smallStatesMax && plain.work < aloneUntilEnd) return false;
   if (!plain.variant.wantsPlainResult)
     return plain.work >= alone && workAtEnd(plain) >= aloneUntilEnd;
-  // Early estimates are far too high, and help only slows down a search that has to finish anyway.
+  // If the caller wants the plain search's result, that search has to finish anyway, and helpers only slow it down.
+  // Early estimates of its work are far too high, so the less work it has done, the higher the estimate must be.
   const tolerance = aloneUntilEndIfWanted / plain.work;
   return plain.work >= aloneIfWanted && workAtEnd(plain) >= tolerance * aloneUntilEndIfWanted;
 }
 
-/** Whether the caller has used this fraction of its time, and the plain search isn't half done. */
+/**
+ * Whether the caller has used `fraction` of its time, such as a test's timeout, and the plain search isn't half done.
+ */
 export function isLate(plain: ScheduledSearch, fraction: number): boolean {
   return (plain.variant.ledger.options.timeUsed?.() ?? 0) >= fraction && !isHalfDone(plain);
 }
@@ -56,15 +70,18 @@ export function favorsPlain({ first, wantsPlainResult }: Variant): boolean {
   return canVisitAll(first) && !seemsTooLarge(first) && !isLate(first, lateFraction);
 }
 
-/** Whether the model of a plain search seems infinite, or the trend of its levels predicts far more states than fit into memory. */
+/** Whether the model of a plain search seems infinite, or is predicted to have far more states than fit into memory. */
 export function seemsTooLarge(plain: ScheduledSearch): boolean {
   if (seemsInfinite(plain)) return true;
   const { remaining: { min = 0 } = {}, bytes, distinct } = plain.progress;
-  // The trend is infinite while the levels grow faster and faster, which says little.
+  // An infinite estimate of the remaining states is ignored. It only means that the number of states per depth still
+  // grows faster and faster.
   return min < Infinity && (min * bytes) / distinct > tooLargeFactor * bytesMaxOf(plain.variant);
 }
 
-/** Whether a value keeps growing in the variant of a plain search, or that search has found a loop that adds messages. */
+/**
+ * Whether a value keeps growing in the variant of a plain search, or that search has found a loop that adds messages.
+ */
 export function seemsInfinite(plain: ScheduledSearch): boolean {
   return growthIn(plain.variant) !== undefined || plain.knows('unbounded messages');
 }

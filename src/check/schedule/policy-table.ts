@@ -1,13 +1,18 @@
-/** The policies of one check. Most checks end in their first turn, so the lab loads the other policies only after it. */
+/**
+ * Holds the policies of one check. Most checks end in the first turn of their first search, so the policies of the
+ * other searches are only loaded after that turn. This spares the lab from loading their code.
+ */
 import { wait, type Waiting } from '../maybe-async.ts';
 import type { CheckLedger } from './check-ledger.ts';
 import { plainPolicy } from './policies/plain.ts';
 import type { SchedulerSettings } from './scheduler-settings.ts';
 import type { SearchPolicy } from './search-policy.ts';
 
-/** The table of searches. Until it is loaded, its only row is the search with which the check begins. */
+/**
+ * The policies of a check's searches, one per row. Until `load` is called, it only has the policy of the first search.
+ */
 export class PolicyTable {
-  /** Earlier rows start first, and end last. */
+  /** One policy for each search. The searches of earlier rows start first, and end last. */
   rows: readonly SearchPolicy[];
   #isLoaded = false;
 
@@ -15,7 +20,10 @@ export class PolicyTable {
     this.rows = [first];
   }
 
-  /** Loads all rows, unless they are loaded, and notes them in the ledger. */
+  /**
+   * Fills the table with the policies of all searches that the caller can run (`settings.policies`), and stores that
+   * list in `ledger.policies`. A second call does nothing.
+   */
   *load(ledger: CheckLedger): Waiting<void> {
     if (this.#isLoaded) return;
     const { policies, first = plainPolicy } = ledger.settings;

@@ -14,7 +14,11 @@ import { symmetricPolicy } from './policies/symmetric.ts';
 import { walksPolicy } from './policies/walks.ts';
 import type { SearchPolicy } from './search-policy.ts';
 
-/** Every search that needs no Node. Earlier rows start first, and end last. */
+/**
+ * The policies of all searches that need no Node. The order matters: the searches of earlier rows start first, and end
+ * last. `budgetsPolicy` must come before `cheapestPolicy` and the policies of the walks, because these wait for the
+ * checks with budgets, and can only do so once those have been added.
+ */
 export const portablePolicies: readonly SearchPolicy[] = [
   plainPolicy,
   agingPolicy,

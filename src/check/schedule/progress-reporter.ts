@@ -8,7 +8,7 @@ import type { CheckLedger } from './check-ledger.ts';
 import { deepestOf } from './estimates.ts';
 import { isBackgroundSampling, type ScheduledSearch } from './search-policy.ts';
 
-/** `onGrowth` is first called at this number of states, and again whenever the states have grown by the factor. */
+/** `onGrowth` is first called at `firstStates` states, and again whenever their number has grown by `factor`. */
 const growthHints = { firstStates: 10_000, factor: 1.5 };
 
 /** Calls `onProgress`, `onLargest` and `onGrowth` of a check's options. */
@@ -24,7 +24,7 @@ export class ProgressReporter {
     this.#started = started;
   }
 
-  /** Reports the slice that a search has just done. */
+  /** Tells the caller's callbacks the progress of the check, after `search` has worked for one slice. */
   report(search: ScheduledSearch, sliced: SlicedSearch): void {
     const { options, primary } = this.#ledger;
     const { onProgress } = options;

@@ -16,12 +16,18 @@ import {
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
-/** Aging and the default horizon run side by side. The one that is less likely to give the result gets this fraction of its share. */
+/**
+ * If the code reads the clock, aging and the search up to a horizon run side by side. The one that is less likely to
+ * give the result only gets this fraction of its usual share of the work.
+ */
 const secondFraction = 0.25;
-/** Once no search of single states is left, another prover gets this many times their work. */
+/**
+ * Once all searches that store single states have ended, a remaining helper, such as the symbolic search, gives up
+ * after this many times their work, or this many times `workLimits.long` if that is more.
+ */
 const lastProverFactor = 10;
 
-/** What differs between the provers that join the plain search. */
+/** The parts of a policy that differ between helpers. {@link helperPolicy} adds the rules that all helpers share. */
 interface HelperPolicy extends Omit<SearchPolicy, 'dueOn' | 'share' | 'ends'> {
   /** Whether the search is sound on a variant in which stored times age. */
   readonly allowsAging: boolean;
@@ -31,7 +37,11 @@ interface HelperPolicy extends Omit<SearchPolicy, 'dueOn' | 'share' | 'ends'> {
   readonly isFutile?: (search: ScheduledSearch) => boolean;
 }
 
-/** The policy of a prover that starts when the plain search needs help, has a trial, and then gets a share by its chances. */
+/**
+ * Makes the policy of a helper. The helper starts when the plain search needs help and `isDue` agrees, but no prover of
+ * all states starts if a process's data keeps growing. A new prover of all states briefly gets nearly all the work, to
+ * show how fast it is. After that, its share depends on whether it is ahead of the other searches.
+ */
 export function helperPolicy({
   allowsAging,
   isDue,
@@ -44,7 +54,7 @@ export function helperPolicy({
     dueOn: (ledger) =>
       variantsNeedingHelp(ledger).filter((variant) => {
         if (!allowsAging && !variant.isPrimary) return false;
-        // No helper can visit all states if the data of a process keeps growing.
+        // A prover of all states doesn't start if the data of a process keeps growing, because it could never finish.
         if (rest.proves === 'all states' && hasGrowingData(variant)) return false;
         return isUseful(variant) && isDue(variant);
       }),
@@ -72,8 +82,8 @@ function hasGrowingData(variant: Variant): boolean {
 }
 
 /**
- * Whether no search of single states is left, and this search has had many times their work. It then gives up, because
- * decision diagrams in little memory may take arbitrarily long.
+ * Whether a helper should give up, because all searches that store single states have ended and it has done many times
+ * their work. With little memory, the symbolic search could otherwise take arbitrarily long.
  */
 function isOverdue({ variant, work }: ScheduledSearch): boolean {
   const explicit = variant.searches.filter(({ policy }) => policy.stateCost);
@@ -85,9 +95,10 @@ function isOverdue({ variant, work }: ScheduledSearch): boolean {
 export function shareOfProver(search: ScheduledSearch): Share {
   const { variant } = search;
   if (isOnTrial(search)) return shares.lead;
-  // The variant is infinite, so this search can only find a bug.
+  // If the variant is infinite, this search can only find a bug, so it runs in the background.
   if (needsBound(variant)) return shares.background;
-  // Budgets cover more time than the default horizon, so they will give the result.
+  // If checks with budgets are under way, the search up to the horizon runs in the background: they cover more time, so
+  // they will give the result.
   if (isSurpassedByBudgets(variant)) return shares.background;
   const isFavorite = favorsPlain(variant) ? search === variant.first : isAhead(search);
   const { weight } = isFavorite ? shares.full : shares.trailing;
@@ -99,25 +110,38 @@ function isSurpassedByBudgets({ timing, ledger }: Variant): boolean {
   return timing === 'horizon' && hasBudgets && ledger.knows('growth');
 }
 
-/** Whether a variant is the one of aging and the default horizon that is less likely to give the result. */
+/**
+ * Whether a variant is less likely to give the result than its rival. The rivals are aging, and the variant with a
+ * horizon that Faultline has chosen.
+ */
 function isSecondChoice({ timing, ledger }: Variant): boolean {
-  // The default horizon is too short to pass.
+  // If a delay of the model outlasts the horizon, that horizon is too short to pass, so aging is preferred.
   if (ledger.outlastsHorizon) return timing === 'horizon';
-  // The library and `--json` report the counts up to the default horizon.
+  // Otherwise the horizon is preferred, because the library and `--json` report the number of states up to it. A caller
+  // that sets `agesFirst` has no preference.
   return timing === 'aging' && ledger.options.agesFirst !== true;
 }
 
-/** Whether the processes of a variant may send messages. A single process only does if the first search has seen one. */
+/**
+ * Whether the processes of a variant may send messages. A single process is assumed to, unless the first search has
+ * seen no message.
+ */
 export function hasMessages({ model, first }: Variant): boolean {
   return model.processes.length > 1 || !first!.knows('no messages');
 }
 
-/** Whether a search may leave out states or messages. To find ignored messages, it must visit every state with all of them. */
+/**
+ * Whether a search may leave out states or messages. It may not with `ignored: 'error'`: to find ignored messages, a
+ * search must visit every state with all its messages.
+ */
 export function mayReduce({ options }: Variant): boolean {
   return options.ignored !== 'error';
 }
 
-/** The options of a helper that infers obsolete messages. Only the plain search gets the threads. */
+/**
+ * The options of a helper that infers which messages are obsolete. They omit `workers`, because only the plain search
+ * uses several threads.
+ */
 export function optionsWithInference(variant: Variant): AidedOptions & Pick<Variant, 'inference'> {
   return withAids({ ...variant.options, workers: undefined, inference: variant.inference });
 }

@@ -62,14 +62,16 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
   const isAlone = variant.searches.length === 1;
   const isKept = (entry: LedgerEntry) => {
     if (entry.kind === 'no run')
-      // If one search couldn't decide a property, another search can still prove it, but can't pass it within a bound.
+      // Once one search has left a property undecided, another search's entry for it is only kept if it is a proof. A
+      // pass within a bound is dropped.
       return (
         isFullScope(entry.within) ||
         !scopes.some(({ kind, property }) => kind === 'undecided' && property === entry.property)
       );
     if (entry.kind !== 'undecided' || isAlone) return true;
     const property = variant.model.properties[entry.property]!;
-    // The symbolic search looks less far for a goal beyond the constraint, so the property stays open for other searches.
+    // If the symbolic search leaves undecided whether a goal can be reached, its entry is dropped, so that the property
+    // stays open. Other searches look further for a goal beyond the constraint.
     const isTooMany =
       policy.stores === 'sets of states' &&
       hasTrait(property, 'needsGoalSearch') &&
@@ -83,11 +85,15 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
       .filter(isKept)
       .flatMap((entry) => restated(search, entry, outcome));
   search.outcome = outcome;
-  // Of two equally good traces, the earlier entry is shown. The outcome's own trace fits its counts, so it goes first.
+  // Of two equally good traces, the result shows the one whose entry comes first. So the outcome's entries go first,
+  // because its trace fits the numbers of states that it reports.
   search.entries = [...entries, ...startedWaitsIn(variant, outcome), ...search.entries];
 }
 
-/** Restates an entry about a variant as an entry about the model of the check. Empty if it says nothing about that model. */
+/**
+ * Restates an entry about a variant as an entry about the model of the check. Empty if it says nothing about that
+ * model.
+ */
 function restated(
   { variant, policy }: ScheduledSearch,
   found: LedgerEntry,
@@ -106,19 +112,24 @@ function restated(
     const { constraint: _, ...within } = entry.within;
     entry = { ...entry, within };
   }
-  // Zones have no grid. And a user who declares a horizon asks only about whole ticks up to it.
+  // The entry needs no limit to a grid if it comes from zones, which cover every moment, or if the user has declared a
+  // horizon, and so asks only about whole ticks up to it.
   if (ledger.model.time.horizon !== undefined || timing === 'zones') return [entry];
   return onOwnGrid(variant, entry, outcome);
 }
 
-/** Limits an entry to its grid, if Faultline and not the user has chosen the ticks or the horizon. */
+/**
+ * Limits the scope of an entry to the moments that its variant has tried. This is for a variant whose ticks or horizon
+ * Faultline has chosen, and not the user.
+ */
 function onOwnGrid(
   { model, timing }: Variant,
   found: LedgerEntry,
   outcome?: SearchOutcome,
 ): Ledger {
   let entry = onGrid(found, model);
-  // Shortly before a default horizon, any goal is out of reach. That is no sign of a livelock.
+  // Drop the run that seems unable to reach its goal. Shortly before a horizon that Faultline has chosen, any goal is
+  // out of reach, so that run is no sign of a livelock.
   if ('notes' in entry && entry.notes?.cutOff && model.time.horizon !== undefined) {
     const cutOff = { ...entry.notes.cutOff, trace: undefined, stepsToBounds: undefined };
     entry = { ...entry, notes: { ...entry.notes, cutOff } };
@@ -129,7 +140,8 @@ function onOwnGrid(
   if (entry.kind !== 'no run') return [entry];
   if (timing === 'finer grid' && (entry.within.events ?? entry.within.depth) !== undefined)
     return [];
-  // The horizon only counts as a limit if some run has reached it. A bound of the user may end all runs earlier.
+  // The horizon only counts as a limit that Faultline has chosen if some run has reached it. The user's own bound may
+  // end all runs earlier.
   const tables = exploredTables(outcome!);
   const isCut = model.time.horizon !== undefined && (tables.length === 0 || tables.some(isAtEnd));
   return [isCut ? { ...entry, chosen: [...(entry.chosen ?? []), 'grid'] } : entry];
@@ -143,7 +155,10 @@ function isAtEnd(table: ProcessTable): boolean {
   return Array.from({ length: table.localCount }).some((_, local) => table.isAtHorizon(local));
 }
 
-/** Facts about the waits that have begun before a default horizon. The horizon only passes if they all end within it. */
+/**
+ * Ledger entries for the delays, such as timeouts, that have begun before a horizon that Faultline has chosen. That
+ * horizon only suffices for `holds in bounds` if these delays also end within it.
+ */
 function startedWaitsIn({ timing, model }: Variant, outcome: SearchOutcome): Ledger {
   if (timing !== 'horizon' && timing !== 'longer grid') return [];
   const { tick = 1 } = model.time;
@@ -159,7 +174,10 @@ function startedWaitsIn({ timing, model }: Variant, outcome: SearchOutcome): Led
   ];
 }
 
-/** Records the longest wait in the tables of a search, before these are freed. */
+/**
+ * Adds an entry for the longest delay, such as a timeout, that a search has met. Call it before the search's tables are
+ * freed.
+ */
 export function addWaits(search: ScheduledSearch, tables: StateSlots): void {
   const { model } = search.variant.ledger;
   if (tables.model.time.tick !== model.time.tick) return;
@@ -167,7 +185,9 @@ export function addWaits(search: ScheduledSearch, tables: StateSlots): void {
   search.entries = [...search.entries, ...facts];
 }
 
-/** The entry that says how far a horizon must reach for a wait that begins at time 0: one tick beyond the wait's end. */
+/**
+ * The entry that says how far a horizon must reach for a delay that begins at time 0: one tick beyond the delay's end.
+ */
 function waitFromStart(wait: Wait | undefined, tickMs: number): Ledger {
   if (wait === undefined) return [];
   const endMs = (Math.floor(wait.ticks) + 1) * tickMs;
@@ -175,8 +195,8 @@ function waitFromStart(wait: Wait | undefined, tickMs: number): Ledger {
 }
 
 /**
- * Whether the result may need the counts of a search that hasn't finished. Of several such searches, the deepest has
- * the best counts.
+ * Whether the result may have to report the numbers of states of a search that hasn't finished. Of several such
+ * searches, the one that has got deepest is reported.
  */
 export function needsCounts(search: ScheduledSearch): boolean {
   const { variant, policy } = search;
@@ -185,7 +205,8 @@ export function needsCounts(search: ScheduledSearch): boolean {
   if (policy.stateCost === undefined || isProved || ledger.oddDelay) return false;
   const [plain, ...others] = variant.searches;
   if (others.length === 0) return true;
-  // A search that has explored the variant has better counts. Covering is an exception, since it can't tell what grows.
+  // If another search has explored the whole variant, its numbers of states are reported instead. The covering search
+  // is an exception, since it can't tell the result what keeps growing.
   if (variant.isExplored && !others.some(({ outcome }) => outcome?.covering)) return false;
   if (variant.wantsPlainResult && plain!.state === 'running') return search === plain;
   const hasCounts = others.some((one) => one.outcome && one.policy.stateCost !== undefined);
@@ -193,8 +214,8 @@ export function needsCounts(search: ScheduledSearch): boolean {
 }
 
 /**
- * Whether a check that ends now would have no counts at all without this search. The search then has to start, even if
- * it only visits the initial states.
+ * Whether a check that ends now would have no number of states to report without this search. The search then has to
+ * start, even if it only visits the initial states.
  */
 export function isLastSourceOfCounts(search: ScheduledSearch): boolean {
   const { searches } = search.variant.ledger;

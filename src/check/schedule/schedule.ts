@@ -54,10 +54,14 @@ export function runSchedule(
   return perform(new Scheduler(model, options, settings).run());
 }
 
-/** Several searches may use this fraction of the memory together. The rest is for a hash table that doubles. */
+/**
+ * All searches together may use this fraction of `bytesMax`. The rest leaves room for a hash table to double in size.
+ */
 const sharedBytesFraction = 0.7;
 
-/** Runs the searches of one check. Turns are counted in work, so the result doesn't depend on the load of the machine. */
+/**
+ * Runs the searches of one check. Turns are counted in work, so the result doesn't depend on the load of the machine.
+ */
 export class Scheduler {
   readonly ledger: CheckLedger;
   /** The running searches that have had a turn, each with the object that does its work. */
@@ -76,7 +80,10 @@ export class Scheduler {
     this.#reporter = new ProgressReporter(this.ledger, this.#started);
   }
 
-  /** Whether a search has paused in the middle of a slice. An outer schedule must not end its turn there. */
+  /**
+   * Whether a search has paused in the middle of a slice. If this check runs inside another, as a check with budgets
+   * does, the outer check must not end its turn there.
+   */
   get isInSlice(): boolean {
     return [...this.#started.values()].some((sliced) => sliced.isInSlice === true);
   }
@@ -102,7 +109,7 @@ export class Scheduler {
           this.#fail(search, error);
         }
       }
-      // The code that explains the result must not raise the horizon any more.
+      // Freeze the horizon, so that the code that explains the result can't raise it any more.
       fixHorizon(ledger.primary.model);
       return outcomeOf(ledger);
     } finally {
@@ -111,7 +118,7 @@ export class Scheduler {
     }
   }
 
-  /** The running searches, in the order of the table. */
+  /** The running searches, in the order of their policies in the table. */
   get #running(): readonly ScheduledSearch[] {
     const running = this.ledger.searches.filter(({ state }) => state === 'running');
     return this.#table.rows.flatMap((row) => running.filter(({ policy }) => policy === row));
@@ -128,7 +135,7 @@ export class Scheduler {
       for (const variant of policy.dueOn(ledger, earlier))
         if (earlier.every((search) => search.variant !== variant)) this.#add(policy, variant);
     }
-    // A new search changes the chances of the others.
+    // A new search changes which of the other searches is ahead, so compute the shares again.
     if (ledger.searches.length > countBefore) this.#updateShares();
   }
 
@@ -147,7 +154,8 @@ export class Scheduler {
     this.#addVariant(variant);
     const search = new ScheduledSearch(policy, variant);
     this.ledger.searches.push(search);
-    // While the first search of the variant ran alone, it kept its traces. The new search must not look for them again.
+    // The variant's first search has kept its traces to itself while it ran alone. Record them now, so that the new
+    // search doesn't look for them again.
     const first = this.#started.get(variant.first!);
     if (first !== undefined) addTraces(variant.first!, first);
     search.share = shareOf(search);
@@ -159,7 +167,9 @@ export class Scheduler {
     if (variant.replaces !== undefined) this.#discard(variant.replaces);
   }
 
-  /** Ends the searches of a variant that was replaced or can't be searched, and removes their scopes from the ledger. */
+  /**
+   * Ends the searches of a variant that was replaced or can't be searched, and removes their scopes from the ledger.
+   */
   #discard(variant: Variant): void {
     for (const search of variant.searches) {
       this.#release(search, 'abandoned');
@@ -171,7 +181,10 @@ export class Scheduler {
     }
   }
 
-  /** The search to end now: one whose policy ends it, or any search once the check is stopped or waits for none. */
+  /**
+   * The next search to end, if any: one whose policy ends it. Once the check is stopped, or only background searches
+   * are left, all searches end, the last row first.
+   */
   #nextToEnd(): ScheduledSearch | undefined {
     const running = this.#running;
     const ended = running.findLast(({ share }) => share === undefined);
@@ -193,9 +206,10 @@ export class Scheduler {
   }
 
   /**
-   * Evicts the provers with the lowest shares, until the others fit into the memory.
+   * Takes the memory from the provers with the lowest shares, until the remaining searches fit into the memory.
    *
-   * @param finishing - A search that has found all its states. It goes before the search with the highest share.
+   * @param finishing - A search that has found all its states. It keeps its memory, usually even at the cost of the
+   *   prover with the highest share.
    */
   #freeMemory(finishing?: ScheduledSearch): void {
     const bytesMax = sharedBytesFraction * (this.ledger.options.bytesMax ?? Infinity);
@@ -213,11 +227,13 @@ export class Scheduler {
     }
   }
 
-  /** Starts a search, unless it has started already. Undefined if it doesn't suit the model. */
+  /** Starts a search, unless it has started already, and returns it. Undefined if the search doesn't suit the model. */
   #start(search: ScheduledSearch): SlicedSearch | undefined {
     const { policy, variant } = search;
     if (this.#started.has(search)) return this.#started.get(search);
-    // Sharing local steps between searches costs time, and a step that reads the clock is never shared.
+    // Sharing local steps between searches costs time. So sharing isn't turned on for a first search whose result the
+    // caller wants, for a single process, or for a model with clocks, since a step that reads the clock is never
+    // shared.
     const isFirst = search === this.ledger.searches[0] || variant.timing !== 'declared';
     const { processes } = variant.model;
     if (!(isFirst && variant.wantsPlainResult) && processes.length > 1 && !hasClocks(variant.model))
@@ -266,7 +282,10 @@ export class Scheduler {
     }
   }
 
-  /** A counter whose rise during a turn is the work of that turn. A local step that another search has computed is cheaper. */
+  /**
+   * A running total whose rise during a turn is the work of that turn. A local step counts less if it was reused from
+   * another search.
+   */
   #countedWork({ work, localSteps }: SlicedSearch): number {
     const reusedCount = this.ledger.steps?.reused ?? 0;
     const saved = reusedCount * (workOf.computedStep - workOf.reusedStep);
@@ -280,12 +299,15 @@ export class Scheduler {
     search.status = sliced.status();
     search.facts = sliced.facts?.() ?? [];
     search.progress = sliced.progress();
-    // A search that has wrongly dropped a message as obsolete has tried deliveries that may be impossible.
+    // Only record the transitions of a search that hasn't wrongly dropped a message as obsolete. Otherwise it has tried
+    // deliveries that may be impossible.
     const isSure = tables !== undefined && tables.obsolete?.wrong === undefined;
     if (isSure && tables.model.time.tick === model.time.tick) reached.addSteps(tables);
   }
 
-  /** Takes the work of a turn from the credit of its search, and divides it among all running searches by their shares. */
+  /**
+   * Takes the work of a turn from the credit of its search, and divides it among all running searches by their shares.
+   */
   #charge(search: ScheduledSearch, work: number): void {
     const running = this.#running;
     const totalWeight = running.reduce((sum, { share }) => sum + share!.weight, 0);
@@ -354,7 +376,10 @@ export class Scheduler {
     search.state = state;
   }
 
-  /** Handles an error that a search has thrown. It either asks for another variant, ends only that search, or ends the check. */
+  /**
+   * Handles an error that a search has thrown. Depending on the error, the check goes on with another variant, goes on
+   * without that search, or ends.
+   */
   #fail(search: ScheduledSearch, error: unknown): void {
     const { ledger } = this;
     const { variant } = search;
@@ -377,7 +402,10 @@ function shareOf(search: ScheduledSearch): Share | undefined {
   return lacksTick || policy.ends(search) ? undefined : policy.share(search);
 }
 
-/** The work of a search's next turn. Random runs in the background need no warm caches, so their turns are short. */
+/**
+ * The work of a search's next turn. Random runs in the background get short turns, because they gain nothing from
+ * keeping the processor's caches warm.
+ */
 function turnWorkOf(search: ScheduledSearch): number {
   return isBackgroundSampling(search) ? workOf.slice : workLimits.turn;
 }

@@ -11,14 +11,18 @@ import { noProgress, type SearchStatus, type SlicedSearch } from '../../searches
 import type { CheckLedger } from './check-ledger.ts';
 import type { Variant } from './variant.ts';
 
-/** One row of the table of searches: what a search can decide, when it is due, its share of the work, and when it ends. */
+/**
+ * One row of the table of searches: what a search can decide, when it is due, its share of the work, and when it ends.
+ */
 export interface SearchPolicy {
-  /** The name in results. `budgets` is no search of its own: it lets the others check the model with budgets. */
+  /**
+   * The search's name in results. `budgets` is no search of its own: it lets the others check the model with budgets.
+   */
   readonly name: SearchName | 'budgets';
-  /** What follows if the search ends without a counterexample. */
+  /** What the search has proved if it ends without a counterexample. */
   readonly proves: 'all states' | 'within a bound' | 'nothing';
   readonly decides: (property: Property) => boolean;
-  /** What one stored item stands for, if that is more than one state. */
+  /** What one item that the search stores stands for. Undefined if an item is a single state. */
   readonly stores?: 'sets of states' | 'any number of copies';
   /**
    * The cost of a state, relative to the plain search. Only the breadth-first searches that try to visit all states
@@ -34,7 +38,7 @@ export interface SearchPolicy {
   readonly needsNoTick?: true;
   /** Whether an option such as `symbolic` has asked for this search. No other search then joins it. */
   readonly runsAlone?: true;
-  /** The name in results, if it depends on the variant. By default, `name`. */
+  /** Gives the search's name in results, if that name depends on the variant. By default, it is `name`. */
   readonly nameOn?: ((variant: Variant) => SearchName) | undefined;
 
   /**
@@ -43,9 +47,13 @@ export interface SearchPolicy {
    * @param earlier - The searches that this policy has started so far.
    */
   readonly dueOn: (ledger: CheckLedger, earlier: readonly ScheduledSearch[]) => readonly Variant[];
-  /** Returns the search, or the reason why it doesn't suit the model. It is called for the first turn. */
+  /**
+   * Starts the search on a variant, just before its first turn. Returns a reason instead if it doesn't suit the model.
+   */
   readonly start: (variant: Variant) => SlicedSearch | string;
-  /** The share of the next turns that a running search gets. It is asked after every turn, unless the search `ends`. */
+  /**
+   * The share of the next turns that a running search gets. The schedule asks after every turn, unless `ends` is true.
+   */
   readonly share: (search: ScheduledSearch) => Share;
   /** Whether a running search should be stopped, although it hasn't finished. */
   readonly ends: (search: ScheduledSearch) => boolean;
@@ -54,7 +62,10 @@ export interface SearchPolicy {
   /** Whether the search should hand back its turn after this slice, although the turn has work left. */
   readonly endsTurn?: (search: ScheduledSearch, sliced: SlicedSearch) => boolean;
 
-  /** Whether the search, if it has the highest share, keeps its memory even if another search, which has found all its states, needs more. */
+  /**
+   * Whether the search keeps its memory when a search that has found all its states needs more. Only the prover with
+   * the highest share is asked.
+   */
   readonly keepsMemory?: (search: ScheduledSearch) => boolean;
   /** Stops the search because others need its memory. By default, the search reports nothing and is postponed. */
   readonly evict?: (search: ScheduledSearch, sliced: SlicedSearch) => Eviction | undefined;
@@ -74,21 +85,28 @@ export interface Share {
   readonly isAwaited: boolean;
 }
 
-/** The usual shares. */
+/** The shares of the work that most policies choose from. */
 export const shares = {
-  /** Nearly all the work. While one search has this share, no helper and no check with budgets starts. */
+  /**
+   * The share of a search that gets nearly all the work. While a search has it, no helper and no check with budgets
+   * starts.
+   */
   lead: { weight: 40, isAwaited: true },
-  /** For the search that will most likely give the result. */
+  /** The share of the search that will most likely give the result. */
   full: { weight: 1, isAwaited: true },
-  /** For a search that is behind, but may still overtake. */
+  /** The share of a search that is behind the others, but may still overtake them. */
   trailing: { weight: 0.05, isAwaited: true },
-  /** For a search that may find something, but isn't needed for the result. */
+  /** The share of a search that may find something, but isn't needed for the result. */
   background: { weight: 0.05, isAwaited: false },
-  /** For a search that has had its work. It keeps its states, so that it can report them or go on later. */
+  /**
+   * The share of a search that gets no work for now. It keeps its states, so that it can report them or go on later.
+   */
   paused: { weight: 0, isAwaited: false },
 } satisfies Record<string, Share>;
 
-/** The record of one search on one variant: its share, its work and its findings. It remains after the search has ended. */
+/**
+ * The record of one search on one variant: its share, its work and its findings. It remains after the search has ended.
+ */
 export class ScheduledSearch {
   readonly policy: SearchPolicy;
   readonly name: SearchPolicy['name'];
@@ -98,9 +116,9 @@ export class ScheduledSearch {
    * `abandoned` search was stopped before it had finished.
    */
   state: 'running' | 'postponed' | 'finished' | 'abandoned' = 'running';
-  /** The share that the policy has last given. Undefined if the policy ends the search. */
+  /** The share of the work that the search's policy has last given it. Undefined if the policy ends the search. */
   share: Share | undefined;
-  /** The work of all its turns. `workOf` defines the unit. */
+  /** The work that the search has done in all its turns. `workOf` defines the unit. */
   work = 0;
   status: SearchStatus = { states: 0 };
   progress: CheckProgress = noProgress;
@@ -139,12 +157,12 @@ export class ScheduledSearch {
   }
 }
 
-/** Whether a search is a prover that hasn't ended for good. */
+/** Whether a search is a prover that is running, or is postponed and may start again. */
 export function mayProve({ policy, state }: ScheduledSearch): boolean {
   return policy.proves !== 'nothing' && (state === 'running' || state === 'postponed');
 }
 
-/** Whether a search is a prover that hasn't ended for good, and the check waits for it. */
+/** Whether a search is a running or postponed prover, and the check can't end before it has ended. */
 export function isAwaitedProver(search: ScheduledSearch): boolean {
   return mayProve(search) && search.share?.isAwaited === true;
 }

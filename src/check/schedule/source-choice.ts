@@ -1,6 +1,7 @@
 /**
- * Chooses the sources that get budgets. A set of sources can only stop the growth if it has one source of each run
- * that has shown growth. So the candidates are the smallest such sets, and each one that fails adds a run.
+ * Chooses the stimuli and timers ("sources") that get budgets. A set of sources can only stop the growth if it has one
+ * source of each run that has shown growth. So the candidates are the smallest such sets. If the model still grows with
+ * a candidate, the run that shows this narrows the choice further.
  *
  * Source: the hitting sets of Reiter, "A theory of diagnosis from first principles", AI 32(1), 1987.
  */
@@ -8,12 +9,12 @@ import { budgetFor, type WorkSource } from '../../protocol/budgets.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { GrowthSource } from '../../searches/growth.ts';
 
-/** The sets of sources to try, from the smallest to the largest. */
+/** Proposes sets of stimuli and timers whose budgets may stop a model's growth, the smallest sets first. */
 export class SourceChoice {
   readonly #model: Model;
-  /** The sources of all runs so far, the likeliest cause first. */
+  /** The stimuli and timers of all runs that have shown growth, the likeliest cause first. */
   readonly #sources: GrowthSource[] = [];
-  /** For each run that has shown growth, the indices of its sources. */
+  /** For each run that has shown growth, the indices of its stimuli and timers in `#sources`. */
   readonly #runs: (readonly number[])[] = [];
   readonly #tried = new Set<string>();
 
@@ -22,7 +23,7 @@ export class SourceChoice {
   }
 
   /**
-   * Notes a run that keeps growing.
+   * Notes the stimuli and timers of a run in which a value keeps growing.
    *
    * @param limited - The sources that had a budget in that run, so that they haven't caused its growth.
    */
@@ -40,7 +41,10 @@ export class SourceChoice {
     this.#runs.push([...new Set(indices)]);
   }
 
-  /** The best set that hasn't been tried. Undefined if none is left, as when messages alone drive the growth. */
+  /**
+   * The best set of stimuli and timers that hasn't been given budgets yet. Undefined if none is left, as when messages
+   * alone drive the growth.
+   */
   next(): readonly GrowthSource[] | undefined {
     const sets = this.#hittingSets().filter((set) => !this.#tried.has(set.join()));
     const costOf = (set: readonly number[]) =>
@@ -51,7 +55,10 @@ export class SourceChoice {
     return best.map((index) => this.#sources[index]!);
   }
 
-  /** The sets with a source of each run, each as a sorted list. Every minimal such set is among them. */
+  /**
+   * The sets that contain a stimulus or timer of each growing run, as sorted indices. They include the minimal such
+   * sets.
+   */
   #hittingSets(): (readonly number[])[] {
     let sets: (readonly number[])[] = [[]];
     for (const run of this.#runs) {
@@ -73,19 +80,22 @@ export class SourceChoice {
     return index + (isAssumedFair(this.#model, source) ? costs.fairStimulus : costs.stimulus);
   }
 
-  /** A source may have the user's own budget already. And a timer without a delay would end all runs at once. */
+  /**
+   * Whether Faultline may give a stimulus or timer a budget. It may not if the user has set one already, or for a timer
+   * without a delay in a timed model, whose budget would end all runs at once.
+   */
   #mayLimit(source: GrowthSource): boolean {
     const isInstant = source.delayMs === 0 && this.#model.time.timeouts === 'timed';
     return !isInstant && budgetFor(this.#model.budgets, source) === Infinity;
   }
 }
 
-/** No more candidates are kept. A check has the time to try about twenty. */
+/** At most this many sets of stimuli and timers are kept as candidates. A check has the time to try about twenty. */
 const setsMax = 1000;
 
 /**
- * What it costs to limit a source. Any single source is cheaper than a pair, except for a timer in a timed model: its
- * budget also limits the time.
+ * The penalty for giving a stimulus or timer a budget. The set with the lowest sum is tried first. Any single one is
+ * cheaper than a pair, except for a timer in a timed model, whose budget also limits the time.
  */
 const costs = { stimulus: 1000, fairStimulus: 1200, timer: 1400, timedTimer: 10_000 };
 
@@ -93,7 +103,9 @@ function isSame(one: WorkSource, other: WorkSource): boolean {
   return one.role === other.role && one.name === other.name;
 }
 
-/** Whether some property assumes that a stimulus keeps coming, so that its budget cuts off fair runs. */
+/**
+ * Whether some property assumes fairness for a stimulus, so that a budget for that stimulus would cut off fair runs.
+ */
 function isAssumedFair({ properties }: Model, { name }: WorkSource): boolean {
   return Object.values(properties)
     .flatMap((one) => ('fairness' in one ? one.fairness : []))

@@ -1,6 +1,6 @@
 /**
- * A variant is the model of a check with one treatment of time, such as a shorter tick. Each search runs on one variant.
- * A model that reads no clock usually has a single one, apart from those of the climb and of the budgets.
+ * A variant is the model of a check with one treatment of time, such as a shorter tick. Each search runs on one
+ * variant. A model that reads no clock usually has a single one, apart from those of the climb and of the budgets.
  */
 import { newInference, type Inference } from '../../engine/system/live-messages.ts';
 import { endsSearch } from '../../engine/verdict/verdict.ts';
@@ -15,23 +15,28 @@ import { entriesOfSearches, type ScheduledSearch, type SearchPolicy } from './se
 
 /** How a variant treats time. */
 export type Timing =
-  /** As the protocol declares it. */
+  /** Time is treated as the protocol declares it. */
   | 'declared'
-  /** Up to a horizon that Faultline has chosen, because the code reads the clock. */
+  /** Time runs up to a horizon that Faultline has chosen, because the code reads the clock. */
   | 'horizon'
   /** The clock stands still, and the stored times move into the past. */
   | 'aging'
   | GridDirection
-  /** Up to a horizon beyond the longest wait, for random walks. */
+  /** Time runs up to a horizon beyond the model's longest delay. Only random walks search this variant. */
   | 'sampled'
-  /** Without any horizon, for the climb. */
+  /** Time runs without any horizon. Only the climb searches this variant. */
   | 'endless'
-  /** As the checks with chosen budgets treat it, each with variants of its own. */
+  /**
+   * The variant stands for the checks with budgets that Faultline has chosen. Each of those has variants of its own.
+   */
   | 'budgets'
-  /** In ranges of milliseconds instead of ticks. */
+  /** Time is measured in ranges of milliseconds instead of ticks, for the zone search. */
   | 'zones';
 
-/** How a further grid improves on the last one: by a longer horizon, a shorter tick, or higher ages that stay exact. */
+/**
+ * How a further grid improves on the last one: its horizon is longer, its tick is shorter, or aging keeps stored times
+ * exact further into the past.
+ */
 export type GridDirection = 'longer grid' | 'finer grid' | 'older grid';
 
 /** The model of a check with one treatment of time, and what its searches have found. */
@@ -41,8 +46,8 @@ export class Variant {
   readonly model: Model;
   readonly options: AsyncCheckOptions;
   /**
-   * An earlier variant that has turned out too coarse. Its scopes are removed from the ledger, but its counterexamples
-   * and facts remain.
+   * The earlier variant that this one replaces, for example because its horizon was too short. The scopes of the
+   * earlier variant are removed from the ledger, but its counterexamples and facts remain.
    */
   readonly replaces: Variant | undefined;
   /** What the searches of this variant have learned together about obsolete messages. */
@@ -69,7 +74,10 @@ export class Variant {
     return this.ledger.searches.filter(({ variant }) => variant === this);
   }
 
-  /** The search with which this variant began. In ticks, that is the plain search unless an option names another. */
+  /**
+   * The search with which this variant began. For a variant in ticks, it is the plain search unless an option names
+   * another.
+   */
   get first(): ScheduledSearch | undefined {
     return this.ledger.searches.find(({ variant }) => variant === this);
   }
@@ -97,14 +105,17 @@ export class Variant {
     return this.timing === 'declared' || this.timing === 'horizon';
   }
 
-  /** Whether this variant is a further grid, which the check tries after the other provers have ended. */
+  /**
+   * Whether this variant is a grid with a shorter tick or more time, which the check tries after the other provers have
+   * ended.
+   */
   get isFurtherGrid(): boolean {
     return this.timing.endsWith(' grid');
   }
 
   /**
-   * Whether the caller wants the counts and the shortest traces of the plain search, as the library and `--json` do by
-   * default. A caller that limits the states does, too, because that limit is about the states of the plain search.
+   * Whether the caller wants the plain search's numbers of states and shortest traces, as the library and `--json` do
+   * by default. A caller that sets `statesMax` does, too, because that limit is about the states of the plain search.
    */
   get wantsPlainResult(): boolean {
     return this.options.search !== 'auto' || this.options.statesMax !== undefined;
@@ -114,7 +125,7 @@ export class Variant {
   get allowsHelpers(): boolean {
     const { options, model } = this;
     if (this.isPrimary && this.ledger.settings.first?.runsAlone === true) return false;
-    // Of the further variants, only those in which stored times age can be shared.
+    // Of the variants that the schedule has added, only those with aging can have helpers.
     if (!this.isPrimary && model.clocks?.ages === undefined) return false;
     const modes = ['auto', ...modesIn(options)] as const;
     return options.search !== 'breadth-first' && takesTurns(modes, model.protocol);
@@ -130,12 +141,15 @@ export class Variant {
     );
   }
 
-  /** Whether some open property passes a test, such as whether a given search decides it. */
+  /** Whether `test` is true for some property that this variant has yet to decide. */
   hasOpen(test: SearchPolicy['decides']): boolean {
     return this.open.some((name) => test(this.model.properties[name]!));
   }
 
-  /** The entries for the scopes that the searches of this variant have covered, whether or not they could decide the property there. */
+  /**
+   * The entries for the scopes that the searches of this variant have covered, whether or not they could decide the
+   * property there.
+   */
   get scopes(): readonly (NoRun | Undecided)[] {
     const entries = entriesOfSearches(this.searches);
     return [...ofKind(entries, 'no run'), ...ofKind(entries, 'undecided')];
@@ -181,7 +195,10 @@ export class Variant {
     return this.isExplored && this.open.length === 0;
   }
 
-  /** Whether this variant is over, and no bound that Faultline has chosen has kept it from a decision. */
+  /**
+   * Whether the searches of this variant have come to a real decision: a violation, or an end that neither rests on a
+   * bound that Faultline has chosen, nor leaves a property undecided within a bound on copies.
+   */
   get isDecided(): boolean {
     const hasChosenBound = this.outcomes.some(({ bound }) => bound?.isChosen);
     const lacksCopies = ofKind(this.scopes, 'undecided').some(({ within }) => within.copies);

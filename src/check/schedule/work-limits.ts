@@ -1,135 +1,281 @@
 /**
- * Every amount of work at which the schedule starts, prefers or ends a search. One unit of work takes about a
- * microsecond (see `workOf`), so 1_000_000 is about a second. Work is counted and never timed, so a busy computer makes
- * the same choices.
+ * The amounts of work at which the schedule starts, prefers or ends a search. A search's own algorithm keeps its inner
+ * limits beside its code, such as those of the climb in `searches/climb/`.
+ *
+ * One unit of work takes about a microsecond (see `workOf`), so 1_000_000 is about a second. Work is counted and never
+ * timed, so a busy computer makes the same choices.
  */
 
 /** The limits on work, by the search or the variant that they apply to. */
 export const workLimits = {
-  /** A turn of one search. With shorter turns, the searches would push each other out of the processor's caches. */
+  /**
+   * A search hands over to the next one after this much work. With shorter turns, the searches would push each other's
+   * data out of the processor's caches.
+   */
   turn: 100_000,
-  /** From here on, a search counts as long: a user would rather have a weaker answer than wait much more. */
+  /**
+   * A search or a check that has done this much work counts as long. Several policies then settle for a weaker answer,
+   * such as a trace that isn't the shortest, because a user would rather have that than wait much longer.
+   */
   long: 15_000_000,
-  /** An infinite model that is already refuted is searched for errors in its charts only this long. */
+  /**
+   * If all properties of an infinite model are decided and one is violated, the check ends once it has done this much
+   * work. Until then it looks for errors in the charts, which it could otherwise do forever.
+   */
   errorsAfterViolation: 5_000_000,
 
   plain: {
-    /** The plain search runs alone for this long. Most models end sooner, and never pay for another search. */
+    /**
+     * No helper joins the plain search for being slow until that search has done this much work. Most models end
+     * sooner, and so never pay for another search.
+     */
     alone: 1_000_000,
-    /** It stays alone if it is expected to end within this work, because helpers would need longer to overtake. */
+    /**
+     * No helper joins the plain search for being slow if that search is expected to need less than this work in total,
+     * because a helper would need longer to overtake it.
+     */
     aloneUntilEnd: 3_000_000,
-    /** Replaces `alone` if the caller wants the counts of the plain search, which then has to finish anyway. */
+    /**
+     * If the caller wants the plain search's number of states, no helper joins that search for being slow until it has
+     * done this much work. It has to finish anyway, so helpers would mostly delay it.
+     */
     aloneIfWanted: 4_000_000,
-    /** Replaces `aloneUntilEnd` for the same caller. */
+    /**
+     * If the caller wants the plain search's number of states, helpers join that search for being slow only if it is
+     * expected to need at least this work in total. Early estimates are too high, so they must be well above this.
+     */
     aloneUntilEndIfWanted: 40_000_000,
-    /** To reach an error that another search has met. That only shortens the error's trace. */
+    /**
+     * After another search has met an error in the spec, the plain search goes on if it is expected to reach the
+     * error's depth within this total work. The limit is low, because the only gain is a shorter trace to the error.
+     */
     towardError: 5_000_000,
-    /** To replace a counterexample by a shortest one. The verdict is known by then. */
+    /**
+     * After another search has found a counterexample, the plain search goes on if it is expected to find a shortest
+     * one within this total work. The limit is low, because the verdict is already known.
+     */
     towardShorterTrace: 7_500_000,
-    /** To finish a decided model with clocks. That only makes the counts exact. */
+    /**
+     * After other searches have decided a model that reads the clock, the plain search goes on until it has done this
+     * much work. The limit is low, because finishing only makes the reported number of states exact.
+     */
     forCounts: 2_000_000,
-    /** Replaces `forCounts` in a test, which shows no counts. */
+    /**
+     * In a test, the plain search of a model that reads the clock ends at this much work once zones have proved the
+     * model. Finishing would only make the number of states exact, and a test doesn't show that number.
+     */
     forCountsInTest: 300_000,
   },
 
   provers: {
-    /** A new prover leads for this long, which is enough to show how fast it finds states. */
+    /**
+     * A helper that has just started gets nearly all turns until it has done this much work, which is enough to show
+     * how fast it finds states.
+     */
     trial: 200_000,
-    /** Covering goes before a bound for this long if only messages grow, because it may still give a proof. */
+    /**
+     * If only the messages in flight keep growing, Faultline settles for budgets or a bound once the variant has had
+     * this much work. Until then, the covering or the reduced search may still give a proof.
+     */
     beforeBound: 30_000_000,
-    /** A prover without a trend, such as the symbolic search, counts as likely to end until its variant has had this work. */
+    /**
+     * A prover that can't estimate its remaining states, such as the symbolic search, is assumed to finish until its
+     * variant has had this much work. After that, random walks get a larger share.
+     */
     hopeful: 30_000_000,
   },
 
-  /** For aging and for the search up to the default horizon. Zones or budgets can still decide if these give up. */
+  /**
+   * The limits for a model that reads the clock: for aging, and for the search up to a horizon that Faultline has
+   * chosen. If these searches give up, zones or budgets can still decide the model.
+   */
   clocks: {
-    /** Aging goes before zones for one turn, in which a tiny model finishes. */
+    /**
+     * The zone search starts once aging has done this much work. That is one turn, in which aging finishes a tiny
+     * model.
+     */
     agingBeforeZones: 100_000,
-    /** Aging goes before the default horizon, because its result covers all time. */
+    /**
+     * The search up to the horizon waits until aging has done this much work, because aging's result covers all time.
+     */
     agingBeforeHorizon: 1_500_000,
-    /** A horizon ends most growth, so the search up to it gets this work before growth counts against it. */
+    /**
+     * A value that keeps growing is ignored for the search up to the horizon, until that search has done this much
+     * work. A horizon ends most growth, so the search may well finish.
+     */
     horizonBeforeGrowth: 1_500_000,
-    /** A variant that has little hope of a result gives up after this work. */
+    /**
+     * Aging, or the search up to the horizon, gives up after this much work if it has little hope of a result, as when
+     * a timeout has far too many ticks. A search that is half done goes on.
+     */
     unlikely: 3_000_000,
-    /** A variant that may well come to a result gives up after this work, unless it is half done. */
+    /**
+     * Aging, or the search up to the horizon, gives up after this much work even if nothing speaks against a result, so
+     * that the check ends. A search that is half done goes on.
+     */
     likely: 30_000_000,
   },
 
-  /** Zones lead for this long. The harder a model is for the searches in ticks, the longer zones lead. */
+  /**
+   * The zone search gets nearly all turns until it has done one of these amounts of work, and then runs in the
+   * background. The harder a model is for the searches in ticks, the higher the amount.
+   */
   zones: {
-    /** Zones can't prove the finite model, and only look for a run between its ticks. */
+    /**
+     * The zone search gets nearly all turns for this much work if it can't give a proof, and a search in ticks has
+     * visited all states. The limit is low, because zones then only look for a run between two ticks.
+     */
     withoutProof: 300_000,
-    /** The model is infinite or reads the clock, so zones may give a stronger result than any other search. */
+    /**
+     * The zone search gets nearly all turns for this much work if the model seems infinite or reads the clock, because
+     * zones may then give a stronger result than any other search.
+     */
     usual: 3_000_000,
-    /** The model has waits of so many ticks that a search in ticks has little hope. */
+    /**
+     * The zone search gets nearly all turns for this much work if the model has a delay of so many ticks that a search
+     * in ticks has little hope.
+     */
     longWaits: 8_000_000,
-    /** Zones have their end in sight, follow a hint at a violation, or are the only search that can run. */
+    /**
+     * The zone search gets nearly all turns for this much work if it is about to end, follows a hint at a violation, or
+     * is the only search that can run. Stopping it early would then lose the likeliest result.
+     */
     promising: 20_000_000,
   },
 
-  /** For all further grids of one direction together. They only widen a pass, so they are kept short. */
+  /**
+   * All further grids of one direction, such as ever shorter ticks, give up once they have done this much work
+   * together. They usually only widen the scope of a pass, so they are kept short.
+   */
   grids: {
     'longer grid': 1_200_000,
     'finer grid': 2_000_000,
     'older grid': 1_500_000,
-    /** The first finer grid gets at least this work if the code is known to tell half ticks apart, since a bug is likely. */
+    /**
+     * If a step is known to give another result half a tick later, the first grid with a shorter tick gets at least
+     * this much work, because a bug between two ticks is then likely.
+     */
     hintedMin: 3_000_000,
-    /** It gets more if whole ticks took long, but no more than this. */
+    /**
+     * If a step is known to give another result half a tick later, the first grid with a shorter tick gets more work
+     * the longer the search in whole ticks took. It gives up at this much work, so that the check ends.
+     */
     hintedMax: 30_000_000,
   },
 
-  /** For all checks with chosen budgets together. */
+  /** The limits for the checks with budgets that Faultline chooses if a model keeps growing. */
   budgets: {
-    /** Until some budgets pass. Without them, the result would be weaker or unknown. */
+    /**
+     * The checks with budgets get this much work together to find budgets within which all properties hold. The limit
+     * is high, because the result would otherwise be weaker or `unknown`.
+     */
     untilPass: 10_000_000,
-    /** While longer runs are known to take transitions that no run within the budgets takes. */
+    /**
+     * If other searches have taken a transition that no run within the budgets takes, the budgets are raised as long as
+     * all their checks together are expected to stay below this work. A higher budget may then show a bug.
+     */
     whileIncomplete: 5_000_000,
-    /** To raise budgets that pass already, which only widens the scope. */
+    /**
+     * Once all properties hold within some budgets, these are raised as long as all their checks together are expected
+     * to stay below this work. The limit is low, because higher budgets usually only widen the scope.
+     */
     afterPass: 2_000_000,
-    /** For one set of sources with a budget of 1. If that is too little, a budget of 2 is out of reach. */
+    /**
+     * A check that gives some stimuli and timers a budget of 1 is dropped after this much work, and another set is
+     * tried. If a budget of 1 takes longer, a budget of 2 is out of reach.
+     */
     trial: 3_000_000,
-    /** For the short runs under a much higher budget. They can only find bugs. */
+    /**
+     * The extra check of a timed model's short runs, under a much higher budget, ends after this much work. The limit
+     * is low, because that check only looks for bugs.
+     */
     shortRuns: 2_000_000,
-    /** A turn ends at each multiple of this work, so that the last budget doesn't depend on the turns of other searches. */
+    /**
+     * The checks with budgets end their turn whenever their work passes a multiple of this amount. So the highest
+     * budget that they complete doesn't depend on the turns of other searches.
+     */
     milestone: 50_000,
   },
 
-  /** For raising the bound of `cheapest`. The lower its completed bound is, the more a higher one is worth. */
+  /**
+   * The search `cheapest` stops raising its bound on timeouts and stimuli at one of these amounts of its own work. The
+   * lower the bound that it has completed, the more work it gets.
+   */
   cheapest: {
-    /** The bound is far above the lowest one that passes, or another result passes. */
+    /**
+     * `cheapest` stops raising its bound at about this much work if the bound is far above the minimum for
+     * `holds in bounds`, or if another search has given that verdict. A higher bound would add little.
+     */
     ample: 500_000,
-    /** The bound is high enough to pass. */
+    /**
+     * `cheapest` stops raising its bound at about this much work if the bound is high enough for `holds in bounds`. A
+     * higher bound would only widen the scope.
+     */
     passing: 3_000_000,
-    /** The bound is too low to pass. */
+    /**
+     * `cheapest` gives up at this much work if its bound is still too low for `holds in bounds`, and the next bound
+     * wouldn't be enough either.
+     */
     tooLow: 5_000_000,
-    /** The next bound would pass. */
+    /**
+     * `cheapest` may do up to about this much work if its next bound would be high enough for `holds in bounds`,
+     * because the verdict is otherwise `unknown`.
+     */
     nearlyPassing: 20_000_000,
   },
 
   climb: {
-    /** The climb starts once the check has done this work, so that a small model does without it. */
+    /** The climb usually starts once the whole check has done this much work, so that a small model ends without it. */
     start: 600_000,
-    /** Replaces `start` if other searches wait to hear whether the model is infinite. */
+    /**
+     * The climb starts early, once the whole check has done this much work, if the model reads the clock or a value has
+     * begun to rise in a large model. Other searches then wait to hear whether the model is infinite.
+     */
     urgentStart: 100_000,
-    /** An urgent climb has a full share for this long, which shows most growth. */
+    /**
+     * If other searches wait to hear whether a rising value keeps growing, the climb gets a full share of the turns
+     * until it has done this much work. That is enough to show most growth.
+     */
     firstLook: 150_000,
-    /** After this work, a rising number for which the code has no constant counts as unbounded. */
+    /**
+     * Once the climb has done this much work, the check stops waiting for a number to reach a maximum, unless it is
+     * still rising fast or a constant in the code may stop it. The plain search then no longer tries to visit all
+     * states.
+     */
     forCeiling: 1_000_000,
   },
 
   walks: {
-    /** Random runs look for bugs once the check has done this work. Until then, a shortest trace may be near. */
+    /**
+     * Once the whole check has done this much work, random walks may start, and the climb hands over its
+     * counterexamples. Until then, the plain search may be about to find a shortest one.
+     */
     start: 2_000_000,
-    /** Replaces `start` for a single process whose plain search has to finish anyway. Its steps are costly to repeat. */
+    /**
+     * If the model has a single process and its plain search has to finish anyway, random walks only start once the
+     * whole check has done this much work. They would repeat that process's costly steps.
+     */
     lateStart: 150_000_000,
-    /** Beyond a bound or budgets that are high. Few bugs are left there. */
+    /**
+     * Random walks get this much work to look beyond budgets, or beyond a high bound on runs, before the check passes.
+     * The limit is low, because few bugs are left there.
+     */
     beyondHighBound: 500_000,
-    /** Beyond a low bound, where many bugs in the order of events lie. */
+    /**
+     * Random walks get this much work to look beyond a low bound on runs before the check passes, because many bugs in
+     * the order of events lie just beyond such a bound.
+     */
     beyondLowBound: 3_000_000,
-    /** Beyond a default horizon that ends before the longest wait. Unless budgets pass, no other search looks there. */
+    /**
+     * If the model's longest delay outlasts the horizon that Faultline has chosen, random walks get this much work to
+     * look beyond that horizon. Unless the properties hold within budgets, no other search looks there.
+     */
     beyondHorizon: 2_000_000,
   },
 } as const;
 
-/** A bound or a budget that was expected to fit into a limit may take this many times the limit, so that its work isn't lost. */
+/**
+ * A search with a bound or a budget that was expected to fit into a limit on work may take this many times that limit,
+ * so that it isn't stopped just before its end.
+ */
 export const overrunFactor = 1.3;

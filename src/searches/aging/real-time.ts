@@ -1,4 +1,4 @@
-/** Turns the traces of a search in which times age into traces with clocks that advance. */
+/** Turns the traces of aging, in which the clock stands still, into traces with clocks that advance. */
 import { FaultlineError } from '../../base/errors.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
@@ -22,17 +22,18 @@ import {
 import { retraceActions, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 
-/** The attempts to remove waiting from one counterexample take at most this many steps together. */
+/** All attempts to remove needless ticks from one counterexample may take at most this many steps together. */
 const shorteningStepsMax = 20_000;
 
 /**
- * The result for a property with real times in its traces. The reference semantics has replayed these traces.
+ * Converts the traces in a property's result from aging into traces with real clock times. Each is verified by a
+ * replay.
  *
- * @param aged - The system in which the traces were found.
+ * @param aged - The compiled model with aging in which the traces were found.
  */
 export function inRealTime(aged: System, result: PropertyResult, judges: Judges): PropertyResult {
   const { name, trace, cutOff } = result;
-  // A trace of the climb has real times already.
+  // A trace whose model has no aging, such as one from the climb, has real times already.
   if (trace !== undefined && trace.model.clocks?.ages === undefined) return result;
   const runs = new TimelessRuns(aged);
   const property = aged.stateSlots.model.properties[name]!;
@@ -54,8 +55,8 @@ export function inRealTime(aged: System, result: PropertyResult, judges: Judges)
 }
 
 /**
- * The trace of a search with ages that leads to an error, with clocks that advance. Undefined if it can't be taken with
- * these.
+ * Converts a trace of aging that leads to an error into one with clocks that advance. Undefined if its steps can't be
+ * taken with such clocks.
  */
 export function withRealTimes(trace: Trace): Trace | undefined {
   try {
@@ -151,8 +152,8 @@ interface EndlessWay extends TimelessWay {
 }
 
 /**
- * Makes a test of whether a stem and then a cycle violate a property. The test returns why the cycle is fair, an empty
- * list for a deadlock, and undefined if there is no violation.
+ * Makes a test of whether some steps, followed by a cycle that repeats forever, violate a property. The test returns
+ * why the cycle is fair, an empty list for a deadlock, and undefined if there is no violation.
  */
 function endlessTest(
   runs: TimelessRuns,
@@ -160,8 +161,8 @@ function endlessTest(
   judges: Judges,
 ): (stem: EndlessWay) => readonly string[] | undefined {
   const { system } = runs;
-  // If the property reads the time, the stem must keep the waiting, so that a reader sees the times at which the
-  // property is false.
+  // If the property reads the time, the steps before the cycle must keep their ticks, so that a reader sees the times
+  // at which the property is false.
   const mustShowAll = readsTime(system, name);
   const lassosOf = (stem: EndlessWay) =>
     runs
@@ -179,8 +180,8 @@ function endlessTest(
 }
 
 /**
- * Candidates for a run with less waiting. First come the runs without a part in which only times change, longest part
- * first. Then come those with one tick less, or with one tick moved later.
+ * Candidates for a run with fewer ticks before or in its cycle. First come the runs that omit a stretch in which only
+ * times change, the longest stretch first. Then come those with one tick less, or with one tick moved later.
  */
 function* withLessWaiting(runs: TimelessRuns, way: EndlessWay): Generator<EndlessWay> {
   const { steps, cycle } = way;

@@ -19,14 +19,16 @@ const sliceWork = 30_000;
 const firstSliceStates = 20;
 const sliceStatesMax = 1000;
 /**
- * With a time limit, the search pauses after this many states, because a state with many events can take a tenth of a
- * second.
+ * If the caller has set `isOutOfTime`, the search pauses after this many states, because one state with many events can
+ * take a tenth of a second.
  */
 const timedSliceStates = 5;
-/** A search that gives up looks for cycles among its states only if it has done this much work. */
+/**
+ * A search that gives up first looks for a liveness violation among its states, but only if it has done this much work.
+ */
 const cyclesWorkMin = 15_000_000;
 
-/** The states are tested for signs of growth whenever the work has risen by this factor. */
+/** The search tests its states for signs of a growing value whenever its work has risen by this factor. */
 const growthTestFactor = 1.5;
 
 /** The breadth-first search, with or without reductions. */
@@ -36,11 +38,14 @@ export class ExplicitSearch implements SlicedSearch {
   localSteps = 0;
   readonly #options: AidedOptions & PlainRunOptions;
   /**
-   * For each depth, the number of states before it. After a restart, the earlier figures remain until the new search
-   * gets as deep.
+   * For each depth, the number of states at all smaller depths. After a restart, the earlier figures remain until the
+   * new search gets as deep.
    */
   readonly #statesBefore: number[] = [];
-  /** The current search of `run`, which a restart replaces, and how many of its levels and findings have been read. */
+  /**
+   * The current search of `run`, which a restart replaces. `levels` and `findings` say how many of its depths and
+   * traces this class has already read.
+   */
   #seen: Pick<PlainRun, 'system' | 'search'> & { levels: number; findings: number };
   /** The properties whose shortest traces `newTraces` has already returned. */
   readonly #told = new Set<string>();
@@ -48,7 +53,7 @@ export class ExplicitSearch implements SlicedSearch {
   #data: DataWork;
   #slice = firstSliceStates;
   #isCutByStates = false;
-  /** The work at which `facts` next looks for growth. Infinite once it has found some. */
+  /** The amount of work at which `facts` next tests the states for a growing value. Infinity once it has found one. */
   #growthAt = 0;
 
   constructor(model: Model, options: AidedOptions & PlainRunOptions) {
@@ -89,7 +94,9 @@ export class ExplicitSearch implements SlicedSearch {
     return hasMore;
   }
 
-  /** Saves a checkpoint. After a failed allocation, there is no snapshot, and the last checkpoint stays. */
+  /**
+   * Saves a checkpoint. If the search has run out of memory, it has no snapshot to save, and the last checkpoint stays.
+   */
   #save(): void {
     const { checkpoint } = this.#options;
     const snapshot = checkpoint && this.run.snapshot();
@@ -113,7 +120,7 @@ export class ExplicitSearch implements SlicedSearch {
       this.#statesBefore[seen.levels] = levelStarts[seen.levels]!;
     if (this.work >= this.#growthAt)
       this.#growthAt = mayGrow(tables) ? Infinity : growthTestFactor * this.work;
-    // Beside its own words, each state needs one word for its parent and one in the hash table.
+    // Each state takes its own 4-byte words, one word for its parent, and one in the hash table.
     const stateBytes = tables.obsolete === undefined ? 4 * (store.layout.wordCount + 2) : 0;
     const facts: ModelFact[] = [{ kind: 'levels', statesBefore: this.#statesBefore, stateBytes }];
     if (this.#growthAt === Infinity) facts.push({ kind: 'possible growth' });

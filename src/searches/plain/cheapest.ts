@@ -29,13 +29,13 @@ import type { ConfirmedGrowth, GrowthProbe } from '../growth.ts';
 import type { AidedOptions } from '../options.ts';
 
 /**
- * Liveness is decided at each bound up to `boundMax`, and at higher bounds only when the number of states has grown by
- * `factor`.
+ * The properties are decided at each bound up to `boundMax`. At higher bounds, they are only decided when the number of
+ * states has grown by `factor`, because deciding liveness is costly.
  */
 const decided = { boundMax: 10, factor: 1.5 };
 /**
- * Once one bound has taken the work `workMin`, a climb gets `share` of the work, to find out whether a value grows
- * without limit within that bound.
+ * Once the search of one bound has taken the work `workMin`, a climb gets the fraction `share` of that work, to find
+ * out whether a value grows without limit within that bound.
  */
 const doubted = { workMin: 200_000, share: 0.08 };
 /**
@@ -61,7 +61,7 @@ export class CheapestSearch implements SlicedSearch {
   readonly #newTraces: EarlyTrace[] = [];
   #search!: ExplicitSearch;
   #counts!: RunBound['counts'];
-  /** The transitions and waits that the current search has reached within its bound. */
+  /** The transitions that the current search has taken within its bound, and the longest delay that it has met. */
   #within!: Reached;
   #completed: CompletedBound | undefined;
   /** The outcome at the current bound. Undefined while the search is on its way to the next bound. */
@@ -113,14 +113,17 @@ export class CheapestSearch implements SlicedSearch {
     this.#within = new Reached(this.#model);
     this.#search = new ExplicitSearch(this.#model, {
       ...this.#options,
-      // The inference of obsolete messages isn't shared, so that the counts are the same whether the bound was set or
-      // chosen.
+      // This search infers obsolete messages on its own, without what other searches have learned. So its number of
+      // states is the same whether the user or Faultline has chosen the bound.
       inference: infers ? newInference(processes.length) : undefined,
       order: { counts, isEnough: (max, states) => this.#isEnough(max, states) },
     });
   }
 
-  /** Whether to decide the properties at a bound. After a restart, the search passes the lower bounds again. */
+  /**
+   * Whether the search should stop at the bound `max` to decide the properties. It skips the bounds that it has already
+   * completed, which it reaches again after a restart.
+   */
   #isEnough(max: number, states: number): boolean {
     const last = this.#completed?.bound ?? { max: -1, states: 0 };
     const isDue = max <= decided.boundMax || states >= decided.factor * last.states;
@@ -187,7 +190,8 @@ export class CheapestSearch implements SlicedSearch {
       ) {
         climb.advance(workOf.slice);
         this.work += workOf.slice;
-        // The check has a climb of its own, which looks for a ceiling.
+        // Without a user's bound, stop as soon as growth is confirmed. The check's own climb tests whether the value
+        // has a maximum.
         if (climb.growth !== undefined && this.#options.eventsMax === undefined) break;
         yield;
       }
@@ -197,13 +201,15 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   #complete(outcome: SearchOutcome, bound: RunBound): void {
-    // The tables also have the counted steps that leave the bound.
+    // Leave out the kinds of steps that count toward the bound, such as timeouts: the tables also have those that would
+    // exceed it.
     this.#within.addSteps(this.tables, (kind) => !countsToward(bound.counts, kind));
     this.work +=
       outcome.properties.filter(({ cutOff }) => cutOff).length *
       bound.states *
       workOf.livenessState;
-    // Each of these properties has exhausted a search for its goal beyond the bound, and every bound repeats that work.
+    // For each property that is still unknown, a search for its goal beyond the bound has run to its limit. Charge that
+    // work, because every bound repeats it.
     const unreached = outcome.properties.filter(
       ({ name, verdict }) =>
         verdict === 'unknown' && hasTrait(this.#model.properties[name], 'needsGoalSearch'),
@@ -220,8 +226,8 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   /**
-   * Shortens a trace, because a cheapest path may have needless steps that cost 0. A trace with ages is shortened
-   * later, when it gets real times.
+   * Shortens a trace, because a path with the fewest timeouts and stimuli may have needless other steps. A trace of
+   * aging is shortened later, when it gets real times.
    */
   *#shorten(name: string, found: Trace): Pausable<void> {
     if (this.#traces.has(name)) return;
@@ -233,8 +239,8 @@ export class CheapestSearch implements SlicedSearch {
     try {
       if (!isFinal) trace = yield* shortenInSlices(found, name);
     } catch (error) {
-      // The trace was replayed already. But its cycle may close only if equal data is merged, which shortening doesn't
-      // do.
+      // If shortening can't replay the trace (`FL503`), keep it as found. It was replayed before, but its cycle may
+      // only close if equal data is merged, which shortening doesn't do.
       if (!(error instanceof FaultlineError) || error.code !== 'FL503') throw error;
     }
     this.#isShortening = false;

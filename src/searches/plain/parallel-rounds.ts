@@ -30,7 +30,10 @@ import {
   type WorkerThread,
 } from '../../engine/explore/workers.ts';
 
-/** The sizes of a round, tuned for searches that take seconds. */
+/**
+ * The default sizes of a round, in which the threads expand one stretch of the queue. They are tuned for searches that
+ * take seconds.
+ */
 const defaultShape: RoundShape = {
   chunkStates: 16_384,
   chunksMax: 16,
@@ -80,11 +83,14 @@ function withKernel(program: string): string {
 }
 
 /**
- * The log of a chunk of states has room for this many new successors per state. In the first chunk of a breadth-first
- * level, almost every successor is new.
+ * The log in which a thread records the new states of one chunk of the queue has room for this many per expanded state.
+ * In the first chunk of a breadth-first level, almost every successor is new.
  */
 const notesPerState = 16;
-/** Extra entries in the log of each chunk, because a whole batch of successors must fit. */
+/**
+ * The log of each chunk's new states has room for this many extra entries, because a whole batch of successors must
+ * fit.
+ */
 const notesMore = 2 ** 14;
 /**
  * An upper bound on the number of new states in one round. It lets the index of a new state and that of its parent be
@@ -272,7 +278,7 @@ class ParallelRounds implements Rounds {
       const count = Atomics.load(busy, 0);
       if (count === 0) return failed[0] === 0;
       if (Atomics.wait(busy, 0, count, this.#shape.waitMaxMs) === 'timed-out') {
-        // The main thread can do all the work alone, so it goes on without the others.
+        // After a timeout, end the other threads. The main thread can do all the work alone.
         this.close();
         return false;
       }

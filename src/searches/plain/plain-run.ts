@@ -24,8 +24,8 @@ import { judges } from '../../engine/refinement.ts';
 import { largestParts } from '../value-counts.ts';
 
 /**
- * The search first tests for unbounded messages at this many states. Most bugs and witnesses of a small protocol are
- * found before.
+ * The search first tests for unbounded messages at this many states. A small protocol has shown most of its bugs and
+ * witnesses by then, and needn't pay for the test.
  */
 const firstProbeStates = 3000;
 
@@ -62,7 +62,8 @@ export class PlainRun extends SearchRun implements StoredRun {
       search: options.search === 'auto' ? undefined : options.search,
       workers: typeof options.workers === 'object' ? options.workers : undefined,
       statesMax: options.statesMax ?? options.aids.defaultStatesMax(model),
-      // Some steps of a machine take milliseconds, and it has to stop in time.
+      // With `isOutOfTime`, a batch may be a single state: some steps of a machine take milliseconds, and the search
+      // must stop in time.
       batchMin: 'isOutOfTime' in options ? 1 : undefined,
     };
     const obsolete = new ObsoleteReduction(
@@ -86,8 +87,9 @@ export class PlainRun extends SearchRun implements StoredRun {
   /**
    * Whether the messages in flight are proved to be unbounded, so that the search can never visit all states.
    *
-   * @param isLast - Looks now, because the search won't go on. By default, it looks whenever the states have doubled.
-   *   @internal
+   * @param isLast - Tests now, because the search won't go on. By default, it only tests once the number of states has
+   *   doubled.
+   * @internal
    */
   isEndless(isLast = false): boolean {
     const { system, search, model, canonicalForm } = this;
@@ -108,7 +110,7 @@ export class PlainRun extends SearchRun implements StoredRun {
     const found = this.found();
     const { system, search, model, canonicalForm } = this;
     const isCutShort = !found.isExplored && found.ending !== 'stopped';
-    // Counting values takes memory.
+    // The parts with the most values aren't counted if memory has run out, because counting them takes more memory.
     const hasLargest =
       isCutShort && found.ending !== 'bytesMax' && model.protocol.machine === undefined;
     return {
@@ -129,7 +131,8 @@ export class PlainRun extends SearchRun implements StoredRun {
     { properties: results, isExplored }: SearchResult,
     { system, search, canonicalForm }: Pick<SearchRun, 'system' | 'search' | 'canonicalForm'>,
   ): SpecCoverage {
-    // A transition that only obsolete messages take is missing in the search.
+    // Coverage is incomplete if an obsolete message would take some transition, since the search has dropped such
+    // messages.
     const isWhole = system.stateSlots.obsolete?.isAnyTaken !== true;
     const isCut = search.isBounded || system.stateSlots.inboxes.hasCapped;
     const complete = isWhole && isExplored && !isCut;
@@ -146,13 +149,14 @@ export class PlainRun extends SearchRun implements StoredRun {
 }
 
 /**
- * The parts that the engine needs from outside: the judges of refinement, and the canonical form if `symmetry` is on.
+ * The functions that the engine's search can't import itself: those that check refinement, and the symmetry reduction
+ * if `symmetry` is on.
  */
 export function featuresFor({ symmetry, aids }: Pick<AidedOptions, 'symmetry' | 'aids'>) {
   return { ...judges, canonicalForm: symmetry === true ? aids.reduceBySymmetry() : undefined };
 }
 
-/** Why these options need obsolete messages to stay in flight, if they do. */
+/** Why these options forbid dropping obsolete messages, as a clause. Undefined if they allow it. */
 function keepsObsolete({ ignored, symbolic }: AsyncCheckOptions): string | undefined {
   if (ignored === 'error') return 'ignored messages are errors';
   return symbolic === true ? "a symbolic search can't drop them" : undefined;

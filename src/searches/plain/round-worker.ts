@@ -39,8 +39,8 @@ class OwnBuffers {
   readonly sink: Successors;
   readonly recent: RecentStates;
   /**
-   * This thread's positions in the shared lists of a round, which the kernel reads and updates: see `arrive` in the
-   * kernel.
+   * This thread's write positions in the shared lists of a round. The WebAssembly kernel's `arrive` reads and updates
+   * them.
    */
   readonly part: Int32Array;
 
@@ -144,7 +144,7 @@ class Thread implements RoundWorker {
 
   /**
    * Calls `work` if the round is still in the given phase, and counts this thread as busy meanwhile. Returns whether it
-   * was.
+   * has called `work`.
    */
   #workIn(phase: number, work: () => void): boolean {
     const { counters } = this.#buffers!;
@@ -231,7 +231,10 @@ class Thread implements RoundWorker {
     return state + 1;
   }
 
-  /** Removes the successors from `first` on that are outside the constraint. Returns false if a result is unknown. */
+  /**
+   * Removes the successors from `first` on that are outside the constraint. Returns false if the constraint's value
+   * isn't known yet for one of them.
+   */
   #removeOutside(first: number): boolean {
     const { sink, memory } = this.#own!;
     const { states } = this.#round!.tests;
@@ -242,7 +245,9 @@ class Thread implements RoundWorker {
     return true;
   }
 
-  /** Makes the kernel write this thread's log entries into `log`, starting at the entry with the index `note`. */
+  /**
+   * Makes the WebAssembly kernel record this thread's new states in `log`, starting at the entry with the index `note`.
+   */
   #beginLog(log: Int32Array, note: number): void {
     const { memory, part } = this.#own!;
     memory.point(memory.addressOf(part) + LOG, log);

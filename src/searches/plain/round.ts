@@ -23,10 +23,11 @@ export interface RoundBuffers {
   readonly log: Int32Array;
   readonly notesPerChunk: number;
   /**
-   * Like `log`, for the states that the main thread has expanded itself: one log per chunk, each with an end marker.
+   * The logs of the new states that the main thread has found, from the states that the workers have left to it. There
+   * is one log per chunk, each with an end marker.
    */
   readonly leftLog: Int32Array;
-  /** For each chunk, `chunkFields` integers that say where its log entries are. */
+  /** For each chunk of the queue, `chunkFields` integers that locate its entries in `log` and `leftLog`. */
   readonly chunks: Int32Array;
   /** The states that the workers couldn't expand and have left to the main thread, in any order. */
   readonly left: Int32Array;
@@ -95,7 +96,7 @@ export interface Round {
  * The message that starts a round in a worker thread. If an optional field is absent, its previous value stays valid.
  */
 export interface RoundMessage {
-  /** The memory for the thread's own buffers. */
+  /** The memory for the receiving thread's private buffers. It is only sent if the thread needs more than it has. */
   readonly memory?: MemoryPart | undefined;
   /**
    * A view of the whole shared memory of the search. It is sent again in each round, because the memory may have grown.
@@ -103,8 +104,8 @@ export interface RoundMessage {
   readonly buffer?: Int32Array;
   readonly buffers?: RoundBuffers | undefined;
   /**
-   * Whether the thread must clear its cache of recently seen states, because a round was undone or the layout has
-   * changed.
+   * Whether the thread must clear its cache of recently seen states, because a round was undone or states are now
+   * packed differently.
    */
   readonly forgets?: boolean | undefined;
   readonly round: Round;
@@ -112,9 +113,9 @@ export interface RoundMessage {
 
 /** What one thread does in the rounds of a parallel search. */
 export interface RoundWorker {
-  /** For a worker thread: expands states and numbers the new ones, until the round is over. */
+  /** Does a worker thread's part of one round: expands states, and then gives the new states their numbers. */
   readonly run: (message: RoundMessage) => void;
-  /** Expands chunks of a round until none is left. */
+  /** Takes chunks of the round's states from the queue and expands them, until no chunk is left. */
   readonly expand: (message: RoundMessage) => void;
   /**
    * For the main thread: inserts the successors of a state that the workers have left to it.

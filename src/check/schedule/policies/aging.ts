@@ -12,20 +12,27 @@ import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 import { plainPolicy } from './plain.ts';
 
-/** Aging is due as soon as the code reads the clock. It is a plain search, so it has that search's share, and ends like it. */
+/**
+ * Aging starts as soon as the code reads the clock. It is a plain search, so it gets its share and ends by the same
+ * rules.
+ */
 export const agingPolicy: SearchPolicy = {
   ...plainPolicy,
   dueOn: (ledger) => (ledger.readsClock ? [agedVariant(ledger)] : []),
   givesUpOn: (variant) => hasHadItsWork(variant, workMaxOfAging),
 };
 
-/** The variant to age now. It is replaced if zones have seen the code compare times with a duration that aging hasn't tested. */
+/**
+ * The variant on which aging should run now. A new variant replaces the last one if the zone search has seen the code
+ * compare times with a duration that aging hasn't tested.
+ */
 function agedVariant(ledger: CheckLedger): Variant {
   const { model } = ledger;
   const aged = ledger.last('aging');
   if (aged === undefined) return furtherVariant(ledger, 'aging', firstAgedModel(model));
   if ((aged.whyUnsearchable ?? ledger.stop) !== undefined || ledger.isFinal) return aged;
-  // Zones may still find more durations, or prove the model.
+  // While a search such as zones gets nearly all the work, the variant isn't replaced: zones may still find more
+  // durations, or prove the model.
   if (ledger.hasLeader) return aged;
   const durationsMs = ledger.fact('comparisons')?.durationsMs ?? [];
   const ages = agesForThresholds(aged.model.clocks!.ages!, durationsMs);
@@ -37,11 +44,11 @@ function workMaxOfAging(variant: Variant): number {
   const { ledger, running } = variant;
   const { agesFirst, search, eventsMax } = ledger.options;
   const growth = growthIn(variant);
-  // Something keeps growing, and no running search can finish in spite of that.
+  // If something keeps growing, aging gives up at once, unless only messages grow and a helper may cope with them.
   if (growth && (!growth.isOfMessages || running.length === 1)) return 0;
-  // The user of the command has asked for all states, or for all within a bound.
+  // If the user of `faultline check` has asked for the plain search, or has set `eventsMax`, aging never gives up.
   if (agesFirst && (search === 'breadth-first' || eventsMax !== undefined)) return Infinity;
-  // The ages of a long wait are far too many.
+  // If a delay has so many ticks that aging would have millions of states, aging gives up early.
   if (hasTooManyTicks(ledger) && mayGiveUpEarly(variant)) return workLimits.clocks.unlikely;
   return workLimits.clocks.likely;
 }

@@ -12,7 +12,11 @@ import { helperPolicy, optionsWithInference } from '../provers.ts';
 import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
-/** The bounded search starts after covering, or once covering has taken long. */
+/**
+ * The bounded search joins a plain search with ever more messages in flight, once the covering search is done with
+ * safety or has taken long. `helperPolicy` in `provers.ts` adds the conditions that all helpers share. Its rule that no
+ * prover of all states starts if a process's data keeps growing doesn't apply to this search, which has a bound.
+ */
 export const boundedPolicy = helperPolicy({
   name: 'bounded',
   stores: 'any number of copies',
@@ -38,7 +42,10 @@ function isBeyondCovering(property: Property): boolean {
   return !isCoverable(property);
 }
 
-/** Whether covering is still at work on a safety property. A violation of that property would end the check. */
+/**
+ * Whether the bounded search should wait, because the covering search is still at work on a safety property and hasn't
+ * taken long. A violation of that property would end the check.
+ */
 function waitsForCovering(variant: Variant): boolean {
   const isCovering = variant.running.some(({ policy }) => policy.stores === 'any number of copies');
   return isCovering && variant.work < workLimits.long && variant.hasOpen(isCoverable);

@@ -1,6 +1,7 @@
 /**
- * The policy of the checks with budgets that Faultline chooses if something keeps growing. They limit the fewest
- * sources that stop the growth to 1, 2, 3 and so on. `budgeted-checks.ts` runs them. See ADR 40.
+ * The policy of the checks with budgets that Faultline chooses if something keeps growing. These checks give a budget
+ * to the fewest stimuli and timers that stop the growth, and raise it: 1, 2, 3 and so on. `budgeted-checks.ts` runs
+ * them. See ADR 40.
  */
 import { BudgetedChecks } from '../budgeted-checks.ts';
 import type { CheckLedger } from '../check-ledger.ts';
@@ -14,7 +15,9 @@ import {
 } from '../search-policy.ts';
 import { overrunFactor, workLimits } from '../work-limits.ts';
 
-/** The checks with budgets start once, when budgets are the best result to expect and no prover leads. */
+/**
+ * The checks with budgets start once: when no proof is expected any more, and no search is getting nearly all the work.
+ */
 export const budgetsPolicy: SearchPolicy = {
   name: 'budgets',
   proves: 'within a bound',
@@ -22,7 +25,8 @@ export const budgetsPolicy: SearchPolicy = {
   needsNoTick: true,
   dueOn: (ledger, earlier) => {
     if (earlier.length > 0 || ledger.stop !== undefined || ledger.isFinal) return [];
-    // Zones or a new prover may still give a proof without budgets.
+    // While zones or a new prover get nearly all the work, budgets wait: that search may still give a proof without
+    // them.
     if (ledger.hasLeader) return [];
     return needsBudgets(ledger) ? [furtherVariant(ledger, 'budgets', ledger.model)] : [];
   },
@@ -30,31 +34,35 @@ export const budgetsPolicy: SearchPolicy = {
   share: (search) =>
     needsBudgets(search.variant.ledger) && hasWorkLeft(search) ? shares.full : shares.paused,
   ends: ({ variant }) => variant.ledger.isFinal,
-  // The budgets that are completed remain as the result.
+  // If the checks with budgets lose their memory, they end, and the highest budgets that they have completed are their
+  // result.
   evict: (_, sliced) => ({ outcome: sliced.outcome(), state: 'abandoned' }),
 };
 
-/** Whether budgets are the best result to expect. */
+/** Whether the best result to expect is that the properties hold within budgets that Faultline chooses. */
 function needsBudgets(ledger: CheckLedger): boolean {
   const { primary, options, oddDelay } = ledger;
   const variants = [primary, ledger.last('aging') ?? primary];
-  // A mutant gets the budgets of its original.
+  // Faultline chooses no budgets for a mutant, because a mutant is checked with the budgets of the original protocol.
   if (options.mutant !== undefined) return false;
-  // The user's limit on states asks for `unknown`, and not for a smaller model.
+  // If the user's `statesMax` has ended a search, no budgets are chosen: that limit asks for `unknown`, and not for a
+  // smaller model.
   if (variants.some(isCutByStates)) return false;
-  // The model is decided without budgets.
+  // If a search has covered all runs, or aging has decided the model, no budgets are needed.
   if (ledger.hasAllRuns || ledger.isDecidedByAging) return false;
-  // A bound on copies leaves retries unlimited, which a budget for their timer wouldn't.
+  // If the model is decided within a bound on copies, no budgets are needed. That bound leaves retries unlimited, which
+  // a budget for their timer wouldn't.
   if (primary.timing === 'declared' && primary.isDecided) return false;
-  // The climb has shown growth.
+  // If the climb has shown that a value keeps growing, and no proof is expected, budgets are needed.
   if (variants.some(needsBound)) return true;
   if (!ledger.knows('growing list') || !primary.allowsHelpers) return false;
-  // Zones have met a growing list, and no search in ticks can run, or none has come to a result.
+  // If zones have met a growing list, budgets are needed when no search in ticks can run, or when those searches have
+  // ended without a result.
   const isProving = variants.some(({ searches }) => searches.some(isAwaitedProver));
   return oddDelay !== undefined || !(isProving || primary.isDecided);
 }
 
-/** Whether the checks should go on, to find budgets that pass or to raise them. */
+/** Whether the checks with budgets should go on: to find budgets within which the properties hold, or to raise them. */
 function hasWorkLeft(search: ScheduledSearch): boolean {
   const { ledger } = search.variant;
   const { untilPass, afterPass, whileIncomplete } = workLimits.budgets;
@@ -66,6 +74,7 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
     completed.nextWork < Math.min(workMax, callersMax) && ownWork < overrunFactor * workMax;
   if (nextFits(afterPass)) return true;
   const isMissed = (name: string) => !completed.reached().has(name);
-  // Random runs have taken a transition that the budgets rule out, so a higher budget may show a bug.
+  // If another search has taken a transition that no run within the budgets takes, a higher budget may show a bug, so
+  // the checks get more work.
   return nextFits(whileIncomplete) && [...ledger.reached.transitions].some(isMissed);
 }

@@ -1,7 +1,7 @@
 /**
- * The policy of the search `cheapest`, which checks all runs with at most k timeouts and stimuli, and raises k. It finds
- * bugs that need more work than the budgets allow, and is the fallback of an untimed model in which no budgets pass.
- * See ADR 31.
+ * The policy of the search `cheapest`, which checks all runs with at most k timeouts and stimuli, and raises k. It
+ * finds bugs that need more stimuli or timeouts than the budgets allow. In an untimed model, its bound also becomes the
+ * scope of the verdict if the checks with budgets give no result. See ADR 31.
  */
 import type { CompletedBound } from '../../../searches/model-facts.ts';
 import { CheapestSearch } from '../../../searches/plain/cheapest.ts';
@@ -14,21 +14,30 @@ import { variantsNeedingHelp } from '../provers.ts';
 import { shares, type ScheduledSearch, type SearchPolicy } from '../search-policy.ts';
 import { overrunFactor, workLimits } from '../work-limits.ts';
 
-/** A bound is ample at this multiple of the lowest bound that passes, and hopelessly low at the inverse. */
+/**
+ * A bound on runs gets little further work once it is this many times the minimum for `holds in bounds`. A bound that
+ * is this many times below that minimum counts as hopeless.
+ */
 const ampleFactor = 3;
-/** A bound nearly passes if one more event, or this factor, would make it pass. */
+/**
+ * A bound on runs is nearly high enough for `holds in bounds` if adding 1, or multiplying by this factor, makes it so.
+ */
 const nearFactor = 1.2;
-/** No bound is tried that seems to have more states than this. They take about 500 MiB. */
+/**
+ * `cheapest` gets no extra work for a next bound that seems to have more states than this, which take about 500 MiB.
+ */
 const statesMax = 8_000_000;
 
-/** `cheapest` starts on a variant that keeps growing, once the checks with budgets have had their work. */
+/**
+ * `cheapest` starts on a variant in which something keeps growing, once the checks with budgets are no longer at work.
+ */
 export const cheapestPolicy: SearchPolicy = {
   name: 'cheapest',
   proves: 'within a bound',
   decides: () => true,
   dropsObsolete: true,
   dueOn: (ledger) => {
-    // Budgets give a stronger result, and may make this search needless.
+    // While the checks with budgets are at work, `cheapest` waits: their result is stronger, and may make it needless.
     if (triesBudgets(ledger)) return [];
     return variantsNeedingHelp(ledger).filter(
       (variant) =>
@@ -37,25 +46,29 @@ export const cheapestPolicy: SearchPolicy = {
   },
   start: (variant) => {
     const { model, options, ledger } = variant;
-    // In a timed model, each tick would count, so a bound could end all runs before a wait is over.
+    // The bound of `cheapest` may only become the scope of a pass in an untimed model for which no budgets suffice. In
+    // a timed model, each tick counts toward the bound, so the bound could end all runs before a timeout fires.
     const mayPass = () =>
       model.time.timeouts !== 'timed' && endsAtBound(variant) && !ledger.passesInBudgets;
     return new CheapestSearch(model, withAids({ ...options, workers: undefined }), mayPass);
   },
   share: (search) => {
     const { variant, status } = search;
-    // The search is shortening a counterexample.
+    // While `cheapest` is shortening a counterexample, it gets a full share.
     if (status.hasFinding === true) return shares.full;
-    // The bound won't be the result, so the search only looks for bugs.
+    // If its bound won't be the scope of the verdict, `cheapest` only looks for bugs, and pauses after some work.
     if (hasLookedForBugs(search)) return shares.paused;
-    // The bound will be the result.
+    // In an untimed model, `cheapest` pauses once its bound is as high as it will get.
     if (variant.model.time.timeouts !== 'timed' && hasFinalBound(search)) return shares.paused;
     return endsAtBound(variant) ? shares.full : shares.background;
   },
   ends: ({ variant }) => isClosed(variant),
 };
 
-/** Whether the search has had its work in a model that is timed or passes within budgets. */
+/**
+ * Whether `cheapest` has looked for bugs long enough in a model whose verdict won't rest on its bound: a timed model,
+ * or one whose properties hold within budgets.
+ */
 function hasLookedForBugs({ variant: { ledger }, status }: ScheduledSearch): boolean {
   const { ample, passing, tooLow } = workLimits.cheapest;
   const { ownWork = 0 } = status;
@@ -63,7 +76,10 @@ function hasLookedForBugs({ variant: { ledger }, status }: ScheduledSearch): boo
   return ownWork >= (ledger.passesInBudgets || ledger.passingScopes ? ample : passing);
 }
 
-/** Whether the bound on runs is as high as it will get. A test's timeout has no say, because a lower bound could hide a bug. */
+/**
+ * Whether `cheapest` should stop raising its bound on runs. This depends on work and not on a test's timeout, because a
+ * lower bound on a slow computer could hide a bug.
+ */
 function hasFinalBound(search: ScheduledSearch): boolean {
   const { ledger, open } = search.variant;
   const { ample, passing, tooLow } = workLimits.cheapest;
@@ -71,29 +87,33 @@ function hasFinalBound(search: ScheduledSearch): boolean {
   const completed = search.fact('completed bound');
   const hasOtherPass = ledger.passingScopes !== undefined;
   if (completed === undefined) return ownWork >= (hasOtherPass ? ample : tooLow);
-  // No bound is high enough to dismiss a livelock.
+  // If every property looks like a livelock in random runs, no bound would give a pass, so `cheapest` stops early.
   if (ledger.fact('followed waits')?.areAllLivelocks === true && ownWork >= passing) return true;
   const { bound, outcome } = completed;
   const least = leastBound(bound.counts);
   const leavesOpen = outcome.properties.some(
     ({ name, verdict }) => verdict === 'unknown' && open.includes(name),
   );
-  // The verdict would be unknown with this bound.
+  // If the verdict would be `unknown` with this bound, `cheapest` goes on until a better verdict is out of reach.
   if ((bound.max < least || leavesOpen) && !hasOtherPass) return givesUpOnPass(search, completed);
-  // The next bound would exceed the states that a caller such as `mutate` allows.
+  // If the next bound would have more states than a caller such as `mutate` allows, `cheapest` stops at this one.
   const callersStatesMax = ledger.options.statesMax ?? Infinity;
   if (ledger.settings.workMax && nextStates(search, completed) >= callersStatesMax) return true;
   const isAmple = hasOtherPass || bound.max >= ampleFactor * least;
   return nextBoundExceeds(isAmple ? ample : passing, search, completed);
 }
 
-/** Whether a search whose completed bound doesn't pass has had the work that a higher bound is worth. */
+/**
+ * Whether `cheapest` should stop raising a bound with which the verdict is still `unknown`, because a bound that gives
+ * `holds in bounds` would take too much work. It gets the most work if the next bound would be high enough.
+ */
 function givesUpOnPass(search: ScheduledSearch, completed: CompletedBound): boolean {
   const { passing, tooLow, nearlyPassing } = workLimits.cheapest;
   const { ownWork = 0, isPromising } = search.status;
   const { max, counts } = completed.bound;
   const least = leastBound(counts);
-  // The bound is hopelessly low. But if all states of the next bound are found, only their verdicts are missing.
+  // If the bound is far below the minimum for `holds in bounds`, `cheapest` gives up early. It goes on if it has
+  // already found all states of the next bound, and only has to decide the properties there.
   if (max * ampleFactor < least && isPromising !== true && ownWork >= passing) return true;
   if (ownWork < tooLow) return false;
   const isNear =
@@ -101,12 +121,12 @@ function givesUpOnPass(search: ScheduledSearch, completed: CompletedBound): bool
   return !isNear || nextBoundExceeds(nearlyPassing, search, completed);
 }
 
-/** The states that the next bound is expected to have. */
+/** The number of states that `cheapest` is expected to have at its next bound. */
 function nextStates({ status }: ScheduledSearch, { bound, factor }: CompletedBound): number {
   return Math.max(status.states, bound.states * factor);
 }
 
-/** Whether the next bound is expected to take more than some work, or has taken clearly more already. */
+/** Whether the next bound of `cheapest` is expected to take `workMax` or more, or has already taken clearly more. */
 function nextBoundExceeds(
   workMax: number,
   { status: { ownWork = 0 } }: ScheduledSearch,

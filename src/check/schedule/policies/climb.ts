@@ -1,7 +1,7 @@
 /**
  * The policy of the climb, which raises numbers and lengths in random runs. It tells the other policies whether the
- * model keeps growing, and finds bugs behind high thresholds. No limit that Faultline has chosen passes before the climb
- * has ended. See ADR 33.
+ * model keeps growing, and finds bugs behind high thresholds. If Faultline has chosen budgets, a bound or a horizon,
+ * the check doesn't pass until the climb has looked beyond them. See ADR 33.
  */
 import type { PropertyResult } from '../../../engine/verdict/verdict.ts';
 import { hasClocks } from '../../../protocol/model.ts';
@@ -22,9 +22,15 @@ import {
 import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
-/** The weights of a climb that the check doesn't wait for: while a value rises fast, and once nothing seems to grow. */
+/**
+ * The weight of the climb's share of the work while the check doesn't wait for the climb: `rising` while a value rises
+ * fast, and `idle` once nothing seems to grow.
+ */
 const weights = { rising: 4, idle: 0.0025 };
-/** A model is narrow if the levels of its first search have fewer states than this on average. Its runs are then cheap. */
+/**
+ * A model counts as narrow if its first search has found fewer states per depth than this, on average. The climb's runs
+ * are cheap in such a model.
+ */
 const narrowLevelStates = 100;
 
 /** The climb runs beside the provers, with a share that depends on the signs of growth. */
@@ -35,7 +41,7 @@ export const climbPolicy: SearchPolicy = {
   dueOn: (ledger, earlier) => {
     const { model, readsClock } = ledger;
     const last = earlier.at(-1)?.variant;
-    // The climb only starts again if the code has read the clock since.
+    // The climb only starts a second time if the code has turned out to read the clock since the first climb started.
     if (last !== undefined && (hasClocks(last.model) || !readsClock)) return [];
     if (isNeedless(ledger) || !isDue(ledger)) return [];
     const withoutHorizon = readsClock ? { ...model, clocks: {} } : model;
@@ -56,14 +62,16 @@ export const climbPolicy: SearchPolicy = {
   share: (search) => {
     const { ledger } = search.variant;
     if (isNeedless(ledger)) return shares.full;
-    // The climb has a counterexample to shorten and hand over.
+    // If the climb has a counterexample that the check wants, it gets a full share to shorten it and hand it over.
     if (search.status.hasFinding === true && wantsFindings(ledger)) return shares.full;
-    // The result rests on a limit, and can't pass before the climb has looked beyond it.
+    // If the verdicts rest on budgets, a bound or a horizon, the check waits until the climb has looked beyond that
+    // limit.
     const hasLimit = hasChosenLimit(ledger) || ledger.options.eventsMax !== undefined;
     if (hasLimit && hasWorkLeft(search)) return shares.full;
     return { weight: weightInBackground(search), isAwaited: false };
   },
-  // After a proof by zones, the plain search still needs to know whether it can finish for its counts.
+  // The climb ends once the verdicts are final. But after a proof by zones, it goes on while a rising value may have a
+  // maximum: the plain search needs to know whether it can finish counting the states.
   ends: ({ variant: { ledger } }) =>
     isNeedless(ledger) && !(ledger.knows('all runs covered') && mayHaveCeiling(ledger)),
 };
@@ -76,14 +84,18 @@ function isDue(ledger: CheckLedger): boolean {
   // The user's bound may have cut off runs that were still waiting for a liveness goal. Once no prover is left, the
   // climb continues those runs to look for a livelock.
   if (!mayRunBeside) return !isProving && searches.some(({ outcome }) => outcome?.bound);
-  // The result can't pass without the climb.
+  // If the result will rest on a limit that Faultline has chosen, the climb starts at once: the check can't pass
+  // without it.
   if (hasChosenLimit(ledger)) return true;
   const mayBeInfinite = readsClock || ledger.knows('possible growth') || needsHelp(primary);
   const startWork = readsClock || isUrgent(ledger) ? urgentStart : start;
   return isProving && mayBeInfinite && ledger.work() >= startWork;
 }
 
-/** The climb for a variant. Undefined if the user has set a bound, and that bound has cut off no run that waits for a liveness goal. */
+/**
+ * The climb for a variant. Undefined if the user has set a bound, and that bound has cut off no run that waits for a
+ * liveness goal.
+ */
 function climbOf({ model, options, ledger }: Variant): Climb | undefined {
   const { eventsMax, mutant, depthMax } = options;
   if (eventsMax !== undefined) return climbForWaits(model, eventsMax, cutOffWaitsIn(ledger));
@@ -95,7 +107,10 @@ function climbOf({ model, options, ledger }: Variant): Climb | undefined {
   });
 }
 
-/** Whether the climb has yet to finish its random runs, or to continue a run that a bound has cut off before its liveness goal. */
+/**
+ * Whether the climb has yet to finish its random runs, or to continue a run that a bound has cut off before its
+ * liveness goal.
+ */
 function hasWorkLeft(search: ScheduledSearch): boolean {
   const { ledger } = search.variant;
   const trend = search.fact('trend');
@@ -104,17 +119,21 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
   return !isDone || followedCount < cutOffWaitsIn(ledger).length;
 }
 
-/** The weight of a climb that no verdict waits for. In a finite model, all its work is wasted. */
+/**
+ * The weight of the climb's share while no verdict waits for it. It is usually low, because in a finite model all the
+ * climb's work is wasted.
+ */
 function weightInBackground(search: ScheduledSearch): number {
   const { ledger } = search.variant;
   const trend = search.fact('trend');
-  // The climb will soon know whether the model is infinite, which would end the other searches.
+  // While a value is high and rising, the climb gets much of the work: it will soon know whether the model is infinite,
+  // which would end the other searches.
   if (trend?.isRising === true)
     return search.knows('likely growth') ? shares.full.weight : weights.rising;
-  // Nothing suggests that the climb will find more.
+  // If the climb has done its planned runs, or no value rises, it gets almost no work.
   if (trend?.isFinal === true || (trend?.isFlat === true && !ledger.knows('possible growth')))
     return weights.idle;
-  // Other searches wait for a first answer.
+  // If other searches wait to hear whether the model is infinite, the climb gets a full share for its first runs.
   if (search.work < workLimits.climb.firstLook && isUrgent(ledger)) return shares.full.weight;
   return shares.background.weight;
 }
@@ -124,7 +143,10 @@ function isNeedless(ledger: CheckLedger): boolean {
   return ledger.isFinal && !waitsForCounts(ledger);
 }
 
-/** Whether a refuted check only waits for the counts of the plain search, and the climb has yet to tell whether that search can end. */
+/**
+ * Whether a check that has found a violation only waits for the plain search to count its states, and the climb has yet
+ * to tell whether that search can end.
+ */
 function waitsForCounts(ledger: CheckLedger): boolean {
   const { first, wantsPlainResult, timing } = ledger.primary;
   if (!ledger.isFinal || ledger.violations.length === 0 || ledger.knows('growth')) return false;
@@ -133,8 +155,9 @@ function waitsForCounts(ledger: CheckLedger): boolean {
 }
 
 /**
- * Whether the climb should start early, because zones wait for its answer: a value has begun to rise, no constraint
- * limits it, and the model reads the clock or the caller needs no counts.
+ * Whether the climb should start early, because the zone search waits to hear whether a value keeps growing. That is so
+ * if a value has begun to rise, the protocol has no constraint, and the model reads the clock, or is large and the
+ * caller doesn't need the plain search's result.
  */
 function isUrgent(ledger: CheckLedger): boolean {
   const { wantsPlainResult, first } = ledger.primary;
@@ -142,9 +165,13 @@ function isUrgent(ledger: CheckLedger): boolean {
   return ledger.readsClock || (!wantsPlainResult && workAtEnd(first!) > workLimits.climb.start);
 }
 
-/** Whether the climb should hand over its counterexamples now. It holds them back while a prover may soon find a shorter one. */
+/**
+ * Whether the climb should hand over its counterexamples now. It holds them back while a prover may soon find a shorter
+ * one.
+ */
 function wantsFindings(ledger: CheckLedger): boolean {
-  // A counterexample of the climb may lie beyond the user's depth.
+  // With the user's `depthMax`, the climb reports no counterexample, because that run may be longer than the user
+  // allows.
   if (ledger.options.depthMax !== undefined) return false;
   if (waitsForCounts(ledger)) return false;
   const isProving = ledger.searches.some(isAwaitedProver);
@@ -155,7 +182,8 @@ function wantsFindings(ledger: CheckLedger): boolean {
 function hasChosenLimit(ledger: CheckLedger): boolean {
   const { eventsMax, depthMax, mutant } = ledger.options;
   const aged = ledger.last('aging');
-  // The limit is the user's, or that of an outer check.
+  // Faultline has chosen no limit here if the user has set a bound, or if the model is a mutant or has got its budgets
+  // from an outer check.
   if ((eventsMax ?? depthMax ?? mutant ?? ledger.settings.hasChosenBudgets) !== undefined)
     return false;
   if (ledger.passesInBudgets) return true;
@@ -166,7 +194,7 @@ function hasChosenLimit(ledger: CheckLedger): boolean {
   return hasAgingFailed || hasBound || needsBound(variant);
 }
 
-/** The results of the properties for which a bound has cut off runs that still wait for the goal. */
+/** The results of the liveness properties for which a bound has cut off runs before they reached the goal. */
 function cutOffWaitsIn({ searches }: CheckLedger): readonly PropertyResult[] {
   return searches
     .flatMap(({ outcome }) => outcome?.properties ?? [])

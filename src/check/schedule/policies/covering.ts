@@ -5,7 +5,11 @@ import { resultsFrom } from '../../ledger.ts';
 import { hasUnboundedMessages } from '../estimates.ts';
 import { hasMessages, helperPolicy } from '../provers.ts';
 
-/** Covering joins a plain search that needs help in any model with messages. */
+/**
+ * The covering search joins a plain search that needs help, in any model with messages. `helperPolicy` in `provers.ts`
+ * adds the conditions that all helpers share: for example, no prover of all states starts if a process's data keeps
+ * growing.
+ */
 export const coveringPolicy = helperPolicy({
   name: 'covering',
   stores: 'any number of copies',
@@ -13,7 +17,8 @@ export const coveringPolicy = helperPolicy({
   decides: isCoverable,
   allowsAging: true,
   isDue: hasMessages,
-  // If no loop adds messages, covering has as many states as the search that has reached the limit.
+  // If another search has reached `statesMax` and no loop adds messages, the covering search gives up: it would have
+  // just as many states.
   isFutile: (search) =>
     search.variant.limit === 'statesMax' &&
     !hasUnboundedMessages(search.variant) &&

@@ -34,22 +34,33 @@ const nextModels = {
 
 const directions = Object.keys(nextModels) as GridDirection[];
 
-/** The lab, each mutant and a test with a short timeout get this fraction of the work for finer and older grids. */
+/**
+ * In the lab, for each mutant, and in a test with a short timeout, further grids only get this fraction of their usual
+ * work. Grids with a longer horizon are exempt.
+ */
 const briefFraction = 0.2;
-/** If the code tells half ticks apart, the first finer grid also gets this many times the work that whole ticks took. */
+/**
+ * If a step is known to give another result half a tick later, the first grid with a shorter tick gets extra work: this
+ * many times the work of the search in whole ticks.
+ */
 const hintedFactor = 8;
 
-/** One grid is searched at a time, once all other provers have ended. It has the share of a plain search, but no caller wants its counts. */
+/**
+ * Further grids are searched one at a time, once all other provers have ended. Each gets the share of a plain search,
+ * but ends as soon as the verdicts are known, because no caller needs its number of states.
+ */
 export const gridsPolicy: SearchPolicy = {
   ...plainPolicy,
   dueOn: (ledger) => {
     const last = ledger.last(...directions);
-    // An error has replaced the last grid by a more exact one, which hasn't started.
+    // If an error has replaced the last grid, for example because aging merged too many times, the replacement starts
+    // now.
     if (last !== undefined && last.first === undefined) return [last];
     if (ledger.searches.some(mayProve) || ledger.isFinal || ledger.oddDelay) return [];
-    // Each check with budgets has tried its own grids.
+    // If the properties hold within chosen budgets, no grid starts here: each check with budgets has tried its own
+    // grids.
     if (ledger.passesInBudgets) return [];
-    // No pass rests on a grid.
+    // If all properties hold in scopes that cover every moment, a further grid would add nothing.
     if (ledger.passingScopes?.every(({ grid }) => grid === undefined)) return [];
     const next = nextGrid(ledger);
     return next === undefined ? [] : [next];
@@ -58,10 +69,14 @@ export const gridsPolicy: SearchPolicy = {
   givesUpOn: (grid) => !hasWorkLeft(grid),
 };
 
-/** The next grid of the direction that has had the least work and can still improve the result, if any. */
+/**
+ * The next grid to search, if any. Of the directions that can still improve the result, such as a shorter tick or a
+ * longer horizon, it takes the one that has had the least work.
+ */
 function nextGrid(ledger: CheckLedger): Variant | undefined {
   const names = ledger.unproved;
-  // With the declared tick, a violation that a finer grid has dismissed would only come back.
+  // Only a grid with a shorter tick checks a property that was violated in whole ticks. The other grids keep the
+  // declared tick, so they would only find that violation again, even if a finer grid has dismissed it.
   const suspected = ofKind(ledger.entries, 'suspicion').filter(({ violation }) => violation);
   const unsuspected = names.filter((name) => !suspected.some(({ property }) => property === name));
   const due = directions
@@ -69,7 +84,8 @@ function nextGrid(ledger: CheckLedger): Variant | undefined {
     .sort((one, other) => costOf(ledger, one) - costOf(ledger, other));
   for (const direction of due) {
     const asked = direction === 'finer grid' ? names : unsuspected;
-    // Even if all properties are decided, a chart may have an error at a moment that wasn't tried.
+    // A grid is skipped if it may check none of the unproved properties. But if all properties are decided, it still
+    // runs, because a chart may have an error at a moment that wasn't tried.
     const isNeedless = asked.length === 0 && names.length > 0;
     const model = isNeedless ? undefined : nextModels[direction](ledger, asked);
     if (model !== undefined) return furtherVariant(ledger, direction, model);
@@ -78,8 +94,8 @@ function nextGrid(ledger: CheckLedger): Variant | undefined {
 }
 
 /**
- * The work of all grids of a direction, or of only one grid. It includes the search for cycles that each state needs in
- * the end.
+ * The work of all grids of a direction, or of the grid `only`. It includes an estimate for the search for cycles, which
+ * runs on all states at the end.
  */
 function costOf({ searches }: CheckLedger, direction: GridDirection, only?: Variant): number {
   return searches
@@ -104,12 +120,16 @@ function hasWorkLeft(grid: Variant): boolean {
   const hinting = ledger.variants.find(({ tellsHalfTicks }) => tellsHalfTicks);
   if (hinting === undefined || grid !== ledger.gridsOf('finer grid')[0])
     return costOf(ledger, direction) < workMaxOf(ledger, direction);
-  // The finer grid has at least twice the states, so it can't finish if the search in whole ticks was long.
+  // A grid with a shorter tick has at least twice the states. So if the search in whole ticks was long, that grid can't
+  // finish, and gets no extra work.
   const extraWork = 2 * hinting.work > hintedMax ? 0 : hintedFactor * hinting.work;
   return grid.work < Math.min(hintedMax, hintedMin + extraWork);
 }
 
-/** Whether the last grid of a direction is decided, and the work that is left suffices for one that takes twice as long. */
+/**
+ * Whether another grid of a direction may start: the last one is decided, and the direction has enough work left for a
+ * grid that takes twice as long.
+ */
 function hasRoomForNext(ledger: CheckLedger, direction: GridDirection): boolean {
   const last = ledger.gridsOf(direction).at(-1);
   if (last === undefined) return true;
@@ -143,7 +163,10 @@ function readsTicks({ model, knownSteps }: SearchOutcome): boolean {
   );
 }
 
-/** The model with twice the last horizon. */
+/**
+ * The model for the next longer grid, which has twice the last horizon. Undefined if more time wouldn't help, or the
+ * horizon would be too long.
+ */
 function withLongerHorizon(ledger: CheckLedger, names: readonly string[]): Model | undefined {
   const { primary } = ledger;
   const aged = ledger.last('aging');
@@ -154,7 +177,10 @@ function withLongerHorizon(ledger: CheckLedger, names: readonly string[]): Model
   return horizon > horizonMax ? undefined : { ...model, time: { ...model.time, horizon } };
 }
 
-/** The model in which aging keeps twice the last ages exact. That reaches far beyond any horizon, because the date is no part of a state. */
+/**
+ * The model in which aging keeps stored times exact twice as far into the past as before. Such a search reaches far
+ * beyond any horizon, because the current date is no part of its states.
+ */
 function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | undefined {
   const last = ledger.gridsOf('older grid').at(-1) ?? ledger.last('aging');
   if (!needsMoreTime(ledger, last)) return undefined;
@@ -167,9 +193,10 @@ function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | u
 
 /** Whether later times could change the result of a variant that has come to its end. */
 function needsMoreTime(ledger: CheckLedger, variant: Variant | undefined): boolean {
-  // A bound on events or on the depth keeps the runs from reaching any later time.
+  // More time only helps a decided variant whose runs weren't cut short. A bound on events or on the depth would keep
+  // the runs from reaching any later time.
   if (variant?.isDecided !== true || !variant.hasUncutRuns) return false;
-  // Only a finer grid can dismiss a violation.
+  // If a violation in whole ticks is still standing, more time doesn't help: only a shorter tick can dismiss it.
   const suspected = undismissedViolationsIn(ledger.entries);
   const isViolated = suspected.some(({ property }) => endsSearch(ledger.model, property));
   return !isViolated || ledger.options.keepGoing === true;

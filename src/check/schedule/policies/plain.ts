@@ -1,7 +1,7 @@
 /**
- * The policy of the plain search, with which every check begins. Programs rely on its counts and its shortest traces, so
- * every caller wants its result unless it passes `search: 'auto'`. It then goes on after other searches have decided
- * the verdicts, as long as it can finish.
+ * The policy of the plain search, with which every check begins. Users' scripts rely on its numbers of states and its
+ * shortest traces, so every caller is taken to want its result, unless it passes `search: 'auto'`. For such a caller,
+ * the plain search goes on after other searches have decided the verdicts, as long as it can finish.
  */
 import type { FaultlineError } from '../../../base/errors.ts';
 import { SpecError } from '../../../engine/verdict/trace.ts';
@@ -39,14 +39,23 @@ import { shares, type ScheduledSearch, type SearchPolicy } from '../search-polic
 import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
-/** Aging goes before the default horizon for at most this fraction of the caller's time. */
+/**
+ * The search up to the horizon waits for aging for at most this fraction of the caller's time, such as a test's
+ * timeout.
+ */
 const agingTimeFraction = 0.2;
-/** After this fraction of the caller's time, the check takes the result of the other searches. */
+/**
+ * Once the caller has used this fraction of its time, the plain search stops trying to finish a model that other
+ * searches have decided, and the check takes their result.
+ */
 const giveUpTimeFraction = 0.7;
 /** In a model that seems too large, the plain search gives up at this much memory: 512 MiB. */
 const tooLargeBytes = 2 ** 29;
 
-/** The plain search on the variant that the options describe. With the user's `eventsMax`, it visits the cheapest states first. */
+/**
+ * The plain search on the variant that the options describe. With the user's `eventsMax`, it visits the cheapest states
+ * first.
+ */
 export const plainPolicy: SearchPolicy = {
   name: 'plain',
   proves: 'all states',
@@ -66,7 +75,8 @@ export const plainPolicy: SearchPolicy = {
   ends: (search) => {
     const { variant } = search;
     if (isSettled(variant)) return !goesOnAfterVerdicts(search);
-    // A reduced search has reached a limit with no more states.
+    // If a limit has ended another search that had about as many states or fewer, the plain search would reach that
+    // limit, too. So it ends, unless the caller wants its result.
     if (!variant.wantsPlainResult && willReachLimit(search)) return true;
     return givesUp(variant);
   },
@@ -74,13 +84,14 @@ export const plainPolicy: SearchPolicy = {
     if (variant.timing === 'declared') return hasHadItsWork(variant, () => Infinity);
     return isHorizonUseless(variant) || hasHadItsWork(variant, workMaxUpToHorizon);
   },
-  // Helpers should start as soon as the plain search is known to have no end.
+  // The plain search ends its turn as soon as it finds that messages are unbounded, so that helpers can start at once.
   endsTurn: (search, sliced) =>
     search.variant.searches.length === 1 &&
     sliced.run?.isEndless() === true &&
     !search.knows('unbounded messages'),
   keepsMemory: ({ name, variant }) => name === 'plain' && variant.wantsPlainResult,
-  // The result needs some counts, even if the check ends before this search starts again.
+  // If the plain search loses its memory, it reports its states so far. The result needs a number of states, even if
+  // the check ends before this search starts again.
   evict: ({ name }, sliced) =>
     name === 'plain' ? { outcome: sliced.outcome('bytesMax'), state: 'postponed' } : undefined,
 };
@@ -96,15 +107,19 @@ function startExplicit(model: Model, options: AidedOptions): SlicedSearch {
   }
 }
 
-/** Whether the search up to the default horizon has to wait, because aging has just begun or gives the result. */
+/**
+ * Whether the search up to a horizon that Faultline has chosen must wait, because aging has only just begun, or makes
+ * that search needless.
+ */
 function waitsForAging(ledger: CheckLedger): boolean {
   const { agesFirst, eventsMax, timeUsed } = ledger.options;
   const aged = ledger.last('aging');
   if (!ledger.readsClock || aged?.whyUnsearchable !== undefined) return false;
   if (aged?.first === undefined) return !ledger.isFinal;
-  // Within a bound on events, aging covers every run that a horizon would.
+  // With the user's `eventsMax`, the search up to the horizon never starts: aging covers every run within that bound.
   if (eventsMax !== undefined) return true;
-  // The command reports the counts of aging.
+  // If aging has decided the model and the caller reports aging's number of states, as `faultline check` does, the
+  // search up to the horizon never starts.
   if (agesFirst === true && ledger.isDecidedByAging) return true;
   const isEarly =
     aged.work < workLimits.clocks.agingBeforeHorizon && (timeUsed?.() ?? 0) <= agingTimeFraction;
@@ -126,10 +141,12 @@ function mayFindMutation({ variant }: ScheduledSearch): boolean {
 /** Whether the search up to the default horizon can add nothing to what other searches have found. */
 function isHorizonUseless(variant: Variant): boolean {
   const { ledger, running } = variant;
-  // Aging has decided the model for all time, and the command reports its counts.
+  // If aging has decided the model for all time, and the caller reports aging's number of states, the horizon adds
+  // nothing.
   if (ledger.options.agesFirst === true && ledger.isDecidedByAging) return true;
   if (!ledger.outlastsHorizon || !mayGiveUpEarly(variant) || running.some(isHalfDone)) return false;
-  // The horizon is too short to pass, and zones have covered the short runs at every moment.
+  // The horizon is too short to pass. So its search adds nothing if another search, such as zones, has already given a
+  // pass that covers every moment.
   return ledger.passingScopes?.every(({ grid }) => grid === undefined) === true;
 }
 
@@ -139,43 +156,49 @@ function workMaxUpToHorizon(variant: Variant): number {
   const { likely, unlikely } = workLimits.clocks;
   const { checkpoint, workers, statesMax } = ledger.options;
   const growth = growthIn(variant);
-  // Aging has the verdicts, so only counts are missing. A caller that sets one of these options waits for them.
+  // If aging has decided the model, the search up to the horizon only counts states, so its work is limited. It isn't
+  // if the caller has set `checkpoint`, `workers` or `statesMax`, and so waits for that number.
   if (ledger.last('aging')?.isDecided === true)
     return (checkpoint ?? workers ?? statesMax) === undefined ? likely : Infinity;
-  // An option has named the search.
+  // If an option has asked for this very search, the search never gives up.
   if (!variant.allowsHelpers) return Infinity;
-  // The horizon is too short to pass.
+  // If a delay outlasts the default horizon, that horizon is too short to pass, so its search gives up early.
   if (ledger.outlastsHorizon) return unlikely;
-  // No horizon is long enough to dismiss a livelock.
+  // If every property looks like a livelock in random runs, no horizon would give a pass, so the search gives up early.
   if (ledger.fact('followed waits')?.areAllLivelocks === true) return unlikely;
-  // The states up to the horizon are far too many.
+  // If a delay has far too many ticks, or a process's data keeps growing, the search up to the horizon gives up early.
   if (hasTooManyTicks(ledger) || growth?.isOfMessages === false) return unlikely;
-  // The model is finite up to the horizon, and no other search is better at it.
+  // If nothing keeps growing and no delay has many ticks, the search never gives up: no other search would do better.
   if (growth === undefined && !ledger.reached.hasLongWait) return Infinity;
   return isEndInSight(variant) ? likely : workLimits.long;
 }
 
-/** Whether the plain search goes on for its counts or its shortest traces, although its variant is settled. */
+/**
+ * Whether the plain search goes on although no verdict needs it any more, to count all states or to find a shortest
+ * trace.
+ */
 function goesOnAfterVerdicts(search: ScheduledSearch): boolean {
   const { variant, work } = search;
   const { ledger, timing } = variant;
   const { agesFirst, checkpoint } = ledger.options;
   const { prefersZones, hasChosenBudgets } = ledger.settings;
   const isProved = ledger.knows('all runs covered');
-  // Nobody reads the counts of a mutant, or of a check with chosen budgets.
+  // After a proof by zones, the plain search of a mutant or of a check with chosen budgets ends, because its number of
+  // states is never reported.
   if (isProved && (prefersZones === true || hasChosenBudgets === true)) return false;
   if (ledger.error !== undefined) return maySoonReachError(search, ledger.error);
   const isOvertaken = ledger.isFinal && !variant.isOver;
   const isNamed = variant.isPrimary && (!variant.allowsHelpers || checkpoint !== undefined);
-  // An option has asked for this very search.
+  // If an option has asked for this very search, it goes on after others have decided the verdicts, until it gives up.
   if (isOvertaken && isNamed && (timing === 'declared' || !agesFirst)) return !givesUp(variant);
-  // The model reads the clock.
+  // If the model reads the clock and other searches have decided it, `goesOnWithClocks` has the rules.
   if (isOvertaken && timing !== 'declared') return goesOnWithClocks(search);
-  // Zones have proved a model that the plain search can't finish.
+  // If zones have proved a model that the plain search probably can't finish, the plain search ends.
   if (isProved && !mayBeFinite(search)) return false;
-  // The caller is the library or `--json`.
+  // If the caller wants the plain search's result, as the library and `--json` do, it goes on while it may deliver one.
   if (variant.wantsPlainResult) return mayGiveWantedResult(search);
-  // Exact counts are worth some seconds.
+  // After a proof by zones, the plain search gets some more seconds, so that the result can show the exact number of
+  // states.
   if (isProved) return work < workLimits.long || isHalfDone(search);
   return maySoonShortenTrace(search);
 }
@@ -190,27 +213,32 @@ function maySoonReachError(search: ScheduledSearch, error: FaultlineError): bool
   return search.work < alone || search.work * growthToDepth(search, depth) < towardError;
 }
 
-/** Whether the plain search goes on with aging or up to the default horizon, after other searches have decided the model. */
+/**
+ * Whether the plain search goes on with aging or up to the default horizon, after other searches have decided the
+ * model.
+ */
 function goesOnWithClocks(search: ScheduledSearch): boolean {
   const { variant, work } = search;
   const { ledger, isPrimary } = variant;
   const { agesFirst, endsAtProof } = ledger.options;
   const { forCounts, forCountsInTest } = workLimits.plain;
-  // The command needs no counts up to a horizon, but aging may find a shorter trace.
+  // A caller with `agesFirst`, such as `faultline check`, doesn't report the states up to a horizon. So only aging goes
+  // on, and only while it may soon find a shorter trace.
   if (agesFirst) return !isPrimary && maySoonShortenTrace(search);
-  // After a proof by zones, these counts are only worth it if they come quickly.
+  // After a proof by zones, aging, or any plain search in a test, only goes on briefly to count its states. It ends at
+  // once if counters or a very long delay make these too many.
   if (ledger.knows('all runs covered') && (endsAtProof || !isPrimary)) {
     const isHuge = ledger.fact('comparisons')?.hasCounters === true || ledger.reached.waitsLong;
     return !isHuge && work < (endsAtProof ? forCountsInTest : forCounts);
   }
-  // Aging has finished, so the search up to the horizon is likely to finish, too.
+  // If aging has finished, the search up to the horizon is likely to finish, too, so it goes on until it gives up.
   if (ledger.isDecidedByAging) return !givesUp(variant);
   return work < forCounts;
 }
 
 /**
- * Whether the plain search may finish a model that zones have proved: no value rises forever, and no long wait
- * multiplies the states.
+ * Whether the plain search may finish a model that zones have proved: no value rises forever, and no delay of many
+ * ticks multiplies the states.
  */
 function mayBeFinite({ variant }: ScheduledSearch): boolean {
   const { ledger } = variant;
@@ -225,31 +253,35 @@ function maySoonShortenTrace(search: ScheduledSearch): boolean {
   const shortest = violations.flatMap(({ property, isShortest }) => (isShortest ? property : []));
   if (violations.every(({ property }) => shortest.includes(property))) return false;
   const isEarly = search.work < alone;
-  // A trace of zones waits in one step, so it says nothing about the depth in ticks. It is also easier to read than
-  // many ticks.
+  // If zones have found a counterexample, the plain search only tries briefly to replace it. Such a trace skips a delay
+  // in one step, so its length says nothing about the depth in ticks. It is also easier to read than many ticks.
   if (violations.some(({ by }) => by === 'zones')) return isEarly && !reached.hasRealDurations;
   return isEarly || search.work * (growthToViolation(search) ?? Infinity) < towardShorterTrace;
 }
 
-/** Whether the plain search may still visit all states or reach a known violation, for a caller that wants its result. */
+/**
+ * Whether the plain search may still visit all states or reach a known violation, for a caller that wants its result.
+ */
 function mayGiveWantedResult(search: ScheduledSearch): boolean {
   const { variant, work, progress } = search;
   const { ledger } = variant;
   const factor = growthToViolation(search);
   const isRefuted = ledger.violations.length > 0;
-  // Going on could lose the verdicts to the caller's timeout.
+  // If most of the caller's time is used, the plain search ends: going on could lose the verdicts to the caller's
+  // timeout.
   if (isLate(search, giveUpTimeFraction)) return false;
   const isTooLarge = factor === undefined ? seemsTooLarge(search) : seemsInfinite(search);
-  // Going on would fill the memory in vain.
+  // If the model seems too large and the search already takes much memory, it ends: it would fill the memory in vain.
   if (isTooLarge && progress.bytes > tooLargeBytes) return false;
-  // The model is infinite, so only a violation that is near can end the search.
+  // If the model is infinite, the plain search can only end at a violation, so it goes on only if a known one is near.
   if (needsBound(variant) && (isRefuted || !mayHaveCeiling(ledger)))
     return work * (factor ?? Infinity) < workLimits.long || work < workLimits.plain.alone;
-  // A long wait multiplies the states.
+  // If a delay of very many ticks multiplies the states, and the plain search already needs help, it ends.
   if (!variant.isOver && ledger.reached.waitsLong && needsHelp(variant)) return false;
   const mayFinish = canVisitAll(search);
   if (mayFinish && !(growthIn(variant) && isRefuted)) return true;
-  // The search wouldn't stop at any known violation, so it has to find one by luck.
+  // If the plain search wouldn't stop at any known violation, it could only find another by luck, so its work is
+  // limited.
   if (factor === undefined) return mayFinish && work < workLimits.long;
   return work < workLimits.long || progress.bytes * factor < bytesMaxOf(variant);
 }
@@ -268,7 +300,10 @@ function growthToViolation(search: ScheduledSearch): number | undefined {
   return depths.length === 0 ? undefined : growthToDepth(search, Math.min(...depths));
 }
 
-/** The factor by which the states of a breadth-first search will grow until a depth, if its levels go on as now. */
+/**
+ * The factor by which the states of a breadth-first search will grow until it reaches `depth`, if they keep growing by
+ * the same factor per depth as they last did.
+ */
 function growthToDepth(search: ScheduledSearch, depth: number): number {
   const levels = levelsOf(search);
   const perLevel = Math.max(1, levels.at(-1) ?? 1) / Math.max(1, levels.at(-2) ?? 1);

@@ -21,7 +21,8 @@ const asHelper = helperPolicy({
   proves: 'all states',
   decides: () => true,
   allowsAging: false,
-  // Diagrams gain from independent processes, and decide nothing before they have all states.
+  // The symbolic search needs several processes, because decision diagrams gain from their independence. It decides
+  // nothing before it has all states, so it doesn't start with `statesMax` or with unbounded messages.
   isDue: (variant) =>
     variant.model.processes.length > 1 &&
     variant.options.statesMax === undefined &&
@@ -29,15 +30,19 @@ const asHelper = helperPolicy({
   isFutile: ({ variant }) => hasUnboundedMessages(variant),
   start: (variant) => {
     const { model, options } = variant;
-    // The slices must not depend on the clock, so no pause is ever due. But the presence of the function tells the
-    // search to end at once after an interruption.
+    // The slices of the symbolic search must not depend on the clock, so its `isPauseDue` always returns false. The
+    // function is still passed, because its presence tells the search to end at once after an interruption.
     const isPauseDue = options.isPauseDue && (() => false);
     const aided = withAids({ ...options, isPauseDue });
     return new SymbolicSearch(model, aided, { explicitStatesMax: 0 }, () => shortestIn(variant));
   },
 });
 
-/** The symbolic search joins a plain search that needs help. Once no verdict needs it, it may go on to count the states. */
+/**
+ * The symbolic search joins a plain search that needs help. Once no verdict needs it, it may go on to count the states.
+ * `helperPolicy` in `provers.ts` adds the conditions that all helpers share: for example, no prover of all states
+ * starts if a process's data keeps growing.
+ */
 export const symbolicPolicy: SearchPolicy = {
   ...asHelper,
   share: (search) => (asHelper.ends(search) ? shares.background : asHelper.share(search)),
@@ -53,7 +58,10 @@ export const symbolicAlonePolicy: SearchPolicy = {
   start: ({ model, options }) => new SymbolicSearch(model, withAids(options)),
 };
 
-/** Whether the caller waits for the plain search. The symbolic count then shows whether all its states fit into memory. */
+/**
+ * Whether the symbolic search should go on to count the states, because the caller waits for the plain search. That
+ * number shows whether the plain search can fit all states into memory.
+ */
 function isCountUseful({ variant }: ScheduledSearch): boolean {
   const isPlainAwaited = variant.first!.state === 'running' && variant.wantsPlainResult;
   return isPlainAwaited && !hasUnboundedMessages(variant) && !exceedsCallersWork(variant);

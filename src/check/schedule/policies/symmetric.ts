@@ -7,13 +7,17 @@ import { isLiveness } from '../../../protocol/property.ts';
 import { ExplicitSearch } from '../../../searches/plain/adapter.ts';
 import { helperPolicy, mayReduce, optionsWithInference } from '../provers.ts';
 
-/** The symmetric search joins a plain search that needs help if a `symmetric` role has several processes. */
+/**
+ * The symmetric search joins a plain search that needs help if a `symmetric` role has several processes. `helperPolicy`
+ * in `provers.ts` adds the conditions that all helpers share: for example, no prover of all states starts if a
+ * process's data keeps growing.
+ */
 export const symmetricPolicy = helperPolicy({
   name: 'symmetric',
   proves: 'all states',
   decides: (property) => !isLiveness(property),
   allowsAging: false,
-  // The search sorts the processes of each state.
+  // A state costs seven times as much as in the plain search, because the symmetric search sorts its processes.
   stateCost: 7,
   dropsObsolete: true,
   isDue: (variant) => mayReduce(variant) && hasSymmetry(variant.model),

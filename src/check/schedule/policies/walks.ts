@@ -12,11 +12,19 @@ import { mayProve, shares, type SearchPolicy } from '../search-policy.ts';
 import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
-/** The weight of walks while no prover has its end in sight, so that a bug is the only result to hope for. */
+/**
+ * The weight of the walks' share of the work while no prover is likely to finish, so that a bug is the only result to
+ * hope for.
+ */
 const weightWithoutHope = 0.25;
-/** If limits have ended all provers, walks go on until they have had one in this many parts of the work. */
+/**
+ * If limits have ended all provers, random walks go on until their work is the variant's work divided by this number.
+ */
 const lastResortParts = 10;
-/** A bound counts as low until it is this many times the lowest bound that passes. */
+/**
+ * Random walks get more work beyond a bound on runs that is less than this many times the minimum for
+ * `holds in bounds`.
+ */
 const lowBoundFactor = 2;
 
 /** Walks join a plain search that needs help, once the check has taken some time or no proof is expected. */
@@ -32,20 +40,21 @@ export const walksPolicy: SearchPolicy = {
     ),
   start: (variant) => {
     const { ledger } = variant;
-    // At first, walks leave the witnesses to the searches that find shorter ones.
+    // Until the check has run for long, walks skip the `reachable` properties, because other searches find shorter
+    // witnesses.
     const isWalked = (name: string) =>
       ledger.work() >= workLimits.long || !showsWitness(ledger.model.properties[name]!.kind);
     const open = () => variant.open.filter(isWalked);
     return new WalkSearch(variant.model, open, ledger.reached);
   },
   share: ({ variant, status }) => {
-    // The walks are shortening a counterexample.
+    // While the walks are shortening a counterexample, they get a full share.
     if (status.hasFinding === true) return shares.full;
-    // A pass within a limit waits until walks have looked beyond it.
+    // If the result will rest on budgets or a bound, the check waits until the walks have looked beyond that limit.
     if (endsAtBound(variant))
       return (status.ownWork ?? 0) < workBeyondBound(variant.ledger) ? shares.full : shares.paused;
     if (areLastResort(variant)) return shares.full;
-    // A prover will probably finish.
+    // If a prover will probably finish, the walks only run in the background.
     if (favorsPlain(variant) || isEndInSight(variant)) return shares.background;
     return { weight: weightWithoutHope, isAwaited: false };
   },

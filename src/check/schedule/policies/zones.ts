@@ -1,6 +1,7 @@
 /**
  * The policy of the zone search, which stores ranges of times and counters. Only zones can prove a model at every
- * millisecond and for all ids, so they lead as soon as a model has clocks, counters or long waits. See ADR 36.
+ * millisecond and for all ids, so they get nearly all the work as soon as a model has clocks, counters or delays of
+ * many ticks. See ADR 36.
  */
 import { scriptsOfFunctions } from '../../../engine/functions/function-internals.ts';
 import { hasLeftConstraint } from '../../../engine/system/time/horizon.ts';
@@ -15,7 +16,10 @@ import { favorsPlain, needsHelp } from '../needs-help.ts';
 import { mayProve, shares, type ScheduledSearch, type SearchPolicy } from '../search-policy.ts';
 import { workLimits } from '../work-limits.ts';
 
-/** Zones lead for some seconds. If they haven't finished by then, they go on in the background. */
+/**
+ * The zone search gets nearly all the work for some seconds. If it hasn't finished by then, it goes on in the
+ * background.
+ */
 export const zonesPolicy: SearchPolicy = {
   name: 'zones',
   proves: 'all states',
@@ -42,27 +46,30 @@ export const zonesPolicy: SearchPolicy = {
   share: (search) => (search.work < leadWorkOf(search) ? shares.lead : shares.background),
   ends: ({ variant: { ledger } }) => {
     if (isNeedless(ledger)) return true;
-    // A search in ticks has visited all states, and nothing can happen between two ticks.
+    // Zones end if a search in ticks has visited all states, and no run between two ticks could change a verdict.
     return ledger.hasAllStates && !canAddMoments(ledger);
   },
   evict: (_, sliced) => ({ outcome: sliced.giveUp!(), state: 'abandoned' }),
 };
 
-/** Whether zones couldn't prove anything because of a user's bound, which has since turned out to cut off no run. */
+/**
+ * Whether the zone search should start again: a bound of the user kept it from a proof, and that bound has since turned
+ * out to cut off no run.
+ */
 function mayStartAgain(last: ScheduledSearch): boolean {
   const wasHeldBack = last.fact('no proof by zones')?.isBoundTheCause === true;
   return wasHeldBack && !mayProve(last) && !hasUsersBound(last.variant.ledger);
 }
 
 function isDue(ledger: CheckLedger): boolean {
-  // A delay doesn't fit the tick, so no search in ticks can run.
+  // If a delay isn't a multiple of the tick, no search in ticks can run, so zones start at once.
   if (ledger.oddDelay !== undefined) return true;
-  // Zones have proved a similar model.
+  // If zones have proved a similar model, such as a mutant's original, they start at once.
   if (ledger.settings.prefersZones === true) return true;
   if (!ledger.readsClock) return !hasUsersBound(ledger) && isDueWithoutClocks(ledger);
   const aging = ledger.last('aging')?.searches ?? [];
   const hasAgingEnded = aging.length > 0 && !aging.some(mayProve);
-  // The code reads the clock, and aging has had its first turn.
+  // If the code reads the clock, zones start once aging has had its first turn, or has ended.
   return ledger.work('aging') >= workLimits.clocks.agingBeforeZones || hasAgingEnded;
 }
 
@@ -70,23 +77,26 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
   const { primary, reached } = ledger;
   const hasCounter = ledger.fact('likely growth')?.growth.isOfMessages === false;
   if (hasResultInTicks(ledger)) {
-    // Whole ticks may have missed a run.
+    // If the search in whole ticks has a result but may have missed a run between two ticks, zones start to look for
+    // one.
     if (canAddMoments(ledger)) return true;
     const wasHeldBack = ledger.model.protocol.constraint !== undefined && !ledger.hasAllStates;
-    // The user's constraint has cut off no run, so zones may now turn the pass into a proof.
+    // If zones have waited for the user's constraint, and it has cut off no run, they start now for a model with a
+    // counter or a long delay: they may turn the pass into a proof.
     return wasHeldBack && (hasCounter || reached.hasLongWait);
   }
   if (!primary.hasOpen(isZoneProperty)) return false;
-  // A low limit on states can end the plain search in its first turn, before zones could join it.
+  // If a low `statesMax` has ended the plain search before zones could join it, they still start for a very long delay.
   if (!primary.searches.some(mayProve))
     return primary.first?.limit === 'statesMax' && primary.allowsHelpers && reached.waitsLong;
-  // Something keeps growing. Zones can prove that for a counter, but not for messages.
+  // If something keeps growing, zones start only if it is a process's data, such as a counter. They can't handle ever
+  // more messages.
   if (mayChooseBound(primary)) return hasCounter;
-  // A counter will probably turn out to keep growing.
+  // If a counter will probably turn out to keep growing, zones start without waiting for the climb to confirm that.
   if (hasCounter && primary.allowsHelpers && ledger.options.mutant === undefined) return true;
-  // A wait of hundreds of ticks multiplies the states.
+  // If a delay of a hundred ticks or more multiplies the states, zones start at once.
   if (primary.allowsHelpers && reached.waitsLong) return true;
-  // A shorter wait may be why the plain search is slow.
+  // With a delay of fewer ticks, zones only start once the plain search is slow, since that delay may be the reason.
   return reached.hasLongWait && needsHelp(primary) && !favorsPlain(primary);
 }
 
@@ -95,7 +105,10 @@ function hasResultInTicks(ledger: CheckLedger): boolean {
   return primary.isOver || (ledger.passesInBudgets && !primary.searches.some(mayProve));
 }
 
-/** Whether the verdicts are final, and zones can't even shorten a counterexample by turning many ticks into one wait. */
+/**
+ * Whether the zone search has nothing left to do: the verdicts are final, and it can't even shorten a counterexample by
+ * turning many ticks into one step.
+ */
 function isNeedless(ledger: CheckLedger): boolean {
   const { violations } = ledger;
   const mayShorten = violations.every(
@@ -105,21 +118,23 @@ function isNeedless(ledger: CheckLedger): boolean {
   return ledger.isFinal && !(violations.length > 0 && mayShorten && ledger.error === undefined);
 }
 
-/** The work for which zones get nearly all turns. */
+/** The amount of its own work until which the zone search gets nearly all turns. */
 function leadWorkOf(search: ScheduledSearch): number {
   const { ledger } = search.variant;
   const { primary } = ledger;
   const { withoutProof, promising, longWaits, usual } = workLimits.zones;
   const canProve = !search.knows('no proof by zones');
-  // Zones can only look for a run between the ticks.
+  // If zones can't give a proof and all states in ticks are visited, zones only look briefly for a run between the
+  // ticks.
   if (!canProve && ledger.hasAllStates) return withoutProof;
-  // Zones have their end in sight, or are the only search that can run.
+  // If zones are about to end, follow a hint at a violation, or are the only search that can run, they get the most
+  // work.
   if (search.status.isPromising === true || ledger.oddDelay !== undefined) return promising;
-  // A search in ticks has little hope.
+  // If a very long delay leaves a search in ticks little hope, zones get more work than usual.
   if (canProve && ledger.reached.waitsLong) return longWaits;
   const mayBeFinite =
     primary.timing === 'declared' && !primary.isOver && !ledger.knows('likely growth');
-  // In a finite model without very long waits, a search in ticks is faster.
+  // If the model seems finite and has no very long delay, a search in ticks is faster, so zones stay in the background.
   if (mayBeFinite && ledger.settings.prefersZones !== true) return 0;
   return usual;
 }
