@@ -43,8 +43,8 @@ export function agesForThresholds(ages: Ages, allMs: Iterable<number>): Ages | u
 
 /** Why aging with these settings can't decide the properties of a model, as a clause. Undefined if it can. */
 export function whyNotAging({ time, properties }: Model, ages: Ages): string | undefined {
-  // If aging measures time in a unit longer than a tick, such as seconds, each tick changes the state. No state would
-  // then look like a deadlock.
+  // If a chart rounds times to a unit longer than a tick, such as seconds, aging tracks how much of that unit has
+  // passed. Each tick then changes the state, so no state would look like a deadlock.
   const isRounded = ages.unitMs > (time.tick ?? 1);
   return isRounded && Object.values(properties).some((one) => hasTrait(one, 'readsDeadlocks'))
     ? 'a chart rounds the time to seconds, and a deadlock needs ticks of whole seconds'
@@ -60,8 +60,8 @@ export function outcomeInRealTime(aged: Model, outcome: SearchOutcome): SearchOu
   if (clocks?.ages === undefined || outcome.zones !== undefined) return outcome;
   const system = outcome.run?.system ?? new System(aged);
   const properties = outcome.properties.map((property) => inRealTime(system, property, judges));
-  // Evaluate the premises now, while aging's tests are still on: a premise may tell apart times that its property
-  // doesn't.
+  // Measuring coverage evaluates the premises of the properties. Do that now, while aging still tests for wrongly
+  // merged times: a premise may tell two times apart although its property doesn't.
   const hasPremises = Object.values(model.properties).some((one) => premisesOf(one).length > 0);
   if (hasPremises && outcome.isExplored) outcome.measureCoverage();
   for (const { tables } of outcome.knownSteps) tables.probes!.isOn = false;

@@ -114,9 +114,9 @@ function withOneMore(system: System, { path, actions }: SlotPath): readonly Slot
 }
 
 /**
- * Shortens a trace to a cycle or a deadlock. A search with aging only gets there after all stored times have stopped
- * aging, so this removes the ticks and rounds that merely wait for that. Ticks that can't be removed move to the end of
- * the steps before the cycle.
+ * Shortens a trace that ends in a cycle or a deadlock. With aging, a state only repeats once all stored times are too
+ * old to be told apart, so the trace has ticks and repeated steps that merely wait for that. This removes them. Ticks
+ * that can't be removed move to the end of the steps before the cycle.
  */
 function withoutWaiting(
   runs: TimelessRuns,

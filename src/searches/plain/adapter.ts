@@ -38,16 +38,16 @@ export class ExplicitSearch implements SlicedSearch {
   localSteps = 0;
   readonly #options: AidedOptions & PlainRunOptions;
   /**
-   * For each depth, the number of states at all smaller depths. After a restart, the earlier figures remain until the
-   * new search gets as deep.
+   * For each breadth-first depth, the number of states at all smaller depths. If the search starts again, the old
+   * numbers stay until the new search reaches their depth.
    */
   readonly #statesBefore: number[] = [];
   /**
-   * The current search of `run`, which a restart replaces. `levels` and `findings` say how many of its depths and
-   * traces this class has already read.
+   * The breadth-first search that `run` is using, which is replaced if `run` starts again. `levels` and `findings` say
+   * how many of that search's depths and traces this class has already read.
    */
   #seen: Pick<PlainRun, 'system' | 'search'> & { levels: number; findings: number };
-  /** The properties whose shortest traces `newTraces` has already returned. */
+  /** The properties for which the method `newTraces` has already returned a trace, so that none is reported twice. */
   readonly #told = new Set<string>();
   #beforeRestart = { work: 0, localSteps: 0 };
   #data: DataWork;

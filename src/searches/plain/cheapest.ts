@@ -29,24 +29,25 @@ import type { ConfirmedGrowth, GrowthProbe } from '../growth.ts';
 import type { AidedOptions } from '../options.ts';
 
 /**
- * The properties are decided at each bound up to `boundMax`. At higher bounds, they are only decided when the number of
- * states has grown by `factor`, because deciding liveness is costly.
+ * The search raises its bound, such as the number of timeouts in a run, one by one. Up to `boundMax`, it decides the
+ * properties at each bound. Beyond that, it waits until the number of states has grown by `factor`, because deciding
+ * liveness is costly.
  */
 const decided = { boundMax: 10, factor: 1.5 };
 /**
- * Once the search of one bound has taken the work `workMin`, a climb gets the fraction `share` of that work, to find
- * out whether a value grows without limit within that bound.
+ * A bound, such as 3 timeouts in a run, may still allow infinitely many states. So once the search has spent the work
+ * `workMin` on one bound, a climb gets the fraction `share` of the work to look for a value that keeps growing.
  */
 const doubted = { workMin: 200_000, share: 0.08 };
 /**
- * The search reports its work in multiples of this amount, so that the last bound it completes doesn't depend on where
- * its turns end.
+ * The search reports its work rounded down to a multiple of this amount. That way, the highest bound (such as 3
+ * timeouts) that it gets to complete doesn't depend on where exactly it was paused for other searches.
  */
 const milestoneWork = 50_000;
 
 /**
- * Checks every run with at most k timeouts and stimuli, for rising k: up to `eventsMax`, or for as long as it gets
- * turns.
+ * Checks every run with at most k timeouts and stimuli, for k = 0, 1, 2 … In a timed model, it counts ticks instead of
+ * timeouts. It goes on up to k = `eventsMax`, or for as long as the check lets it run.
  */
 export class CheapestSearch implements SlicedSearch {
   work = 0;
@@ -61,7 +62,10 @@ export class CheapestSearch implements SlicedSearch {
   readonly #newTraces: EarlyTrace[] = [];
   #search!: ExplicitSearch;
   #counts!: RunBound['counts'];
-  /** The transitions that the current search has taken within its bound, and the longest delay that it has met. */
+  /**
+   * For coverage: the transitions of charts that the current search has taken without exceeding its bound (such as 3
+   * timeouts), and the longest delay of a timer that it has met.
+   */
   #within!: Reached;
   #completed: CompletedBound | undefined;
   /** The outcome at the current bound. Undefined while the search is on its way to the next bound. */
@@ -69,12 +73,15 @@ export class CheapestSearch implements SlicedSearch {
   #isShortening = false;
   /** Whether the shortening of a trace has paused in the middle of replaying it. */
   #isInRun = false;
-  /** The value that keeps growing even within `eventsMax`, so that this bound can never be completed. */
+  /**
+   * A value in the states, such as a counter, that keeps growing even in runs within the user's bound `eventsMax`. The
+   * search can then never cover all those runs.
+   */
   #growth: ConfirmedGrowth | undefined;
 
   /**
-   * @param mayPass - Whether the check may pass with a bound that this search has chosen, because no better result is
-   *   expected.
+   * @param mayPass - Whether the check may end with `holds in bounds` for a bound that this search has chosen instead
+   *   of the user. That is allowed if no better result is expected.
    */
   constructor(model: Model, options: AidedOptions, mayPass = () => false) {
     this.#mayPass = mayPass;
@@ -113,16 +120,16 @@ export class CheapestSearch implements SlicedSearch {
     this.#within = new Reached(this.#model);
     this.#search = new ExplicitSearch(this.#model, {
       ...this.#options,
-      // This search infers obsolete messages on its own, without what other searches have learned. So its number of
-      // states is the same whether the user or Faultline has chosen the bound.
+      // This search finds out by itself which messages are obsolete, and ignores what other searches have learned. So a
+      // bound such as 3 timeouts gives the same number of states, whether the user or Faultline has chosen it.
       inference: infers ? newInference(processes.length) : undefined,
       order: { counts, isEnough: (max, states) => this.#isEnough(max, states) },
     });
   }
 
   /**
-   * Whether the search should stop at the bound `max` to decide the properties. It skips the bounds that it has already
-   * completed, which it reaches again after a restart.
+   * Whether the search should pause at the bound `max`, such as 3 timeouts in a run, to decide the properties. After a
+   * restart, it doesn't pause again at the bounds that it has already completed.
    */
   #isEnough(max: number, states: number): boolean {
     const last = this.#completed?.bound ?? { max: -1, states: 0 };
@@ -190,8 +197,8 @@ export class CheapestSearch implements SlicedSearch {
       ) {
         climb.advance(workOf.slice);
         this.work += workOf.slice;
-        // Without a user's bound, stop as soon as growth is confirmed. The check's own climb tests whether the value
-        // has a maximum.
+        // If the user has set no `eventsMax`, stop as soon as some value is confirmed to keep growing. Whether that
+        // value has a maximum is left to the separate climb that the check runs.
         if (climb.growth !== undefined && this.#options.eventsMax === undefined) break;
         yield;
       }
@@ -201,15 +208,15 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   #complete(outcome: SearchOutcome, bound: RunBound): void {
-    // Leave out the kinds of steps that count toward the bound, such as timeouts: the tables also have those that would
-    // exceed it.
+    // Record the cached steps as reached within the bound. Leave out the kinds that count toward the bound, such as
+    // timeouts, because the cache also has such steps that would exceed it.
     this.#within.addSteps(this.tables, (kind) => !countsToward(bound.counts, kind));
     this.work +=
       outcome.properties.filter(({ cutOff }) => cutOff).length *
       bound.states *
       workOf.livenessState;
-    // For each property that is still unknown, a search for its goal beyond the bound has run to its limit. Charge that
-    // work, because every bound repeats it.
+    // For a property that is still `unknown`, an extra search has looked for its goal beyond the bound and has given up
+    // after `goalStatesMax` states. Add that to the work, because it happens again at every bound.
     const unreached = outcome.properties.filter(
       ({ name, verdict }) =>
         verdict === 'unknown' && hasTrait(this.#model.properties[name], 'needsGoalSearch'),
@@ -226,8 +233,8 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   /**
-   * Shortens a trace, because a path with the fewest timeouts and stimuli may have needless other steps. A trace of
-   * aging is shortened later, when it gets real times.
+   * Removes needless steps from a trace: the search only minimizes the steps that count toward its bound, such as
+   * timeouts. If the model uses aging, the trace is shortened later instead, when it gets real clock times.
    */
   *#shorten(name: string, found: Trace): Pausable<void> {
     if (this.#traces.has(name)) return;
@@ -239,8 +246,9 @@ export class CheapestSearch implements SlicedSearch {
     try {
       if (!isFinal) trace = yield* shortenInSlices(found, name);
     } catch (error) {
-      // If shortening can't replay the trace (`FL503`), keep it as found. It was replayed before, but its cycle may
-      // only close if equal data is merged, which shortening doesn't do.
+      // If the trace can't be replayed for shortening (`FL503`), keep it as found. It is still valid: its cycle may
+      // only return to its first state if equal data counts as the same, as it does in the search but not in
+      // shortening.
       if (!(error instanceof FaultlineError) || error.code !== 'FL503') throw error;
     }
     this.#isShortening = false;

@@ -88,8 +88,8 @@ function withKernel(program: string): string {
  */
 const notesPerState = 16;
 /**
- * The log of each chunk's new states has room for this many extra entries, because a whole batch of successors must
- * fit.
+ * A thread records the new states that it finds from one chunk of the queue in a log. The log has room for this many
+ * extra entries, because successors are inserted in batches, and a whole batch must fit.
  */
 const notesMore = 2 ** 14;
 /**
@@ -278,7 +278,7 @@ class ParallelRounds implements Rounds {
       const count = Atomics.load(busy, 0);
       if (count === 0) return failed[0] === 0;
       if (Atomics.wait(busy, 0, count, this.#shape.waitMaxMs) === 'timed-out') {
-        // After a timeout, end the other threads. The main thread can do all the work alone.
+        // Another thread hasn't finished in time, so end all workers. The main thread can do all the work alone.
         this.close();
         return false;
       }

@@ -62,8 +62,8 @@ export class PlainRun extends SearchRun implements StoredRun {
       search: options.search === 'auto' ? undefined : options.search,
       workers: typeof options.workers === 'object' ? options.workers : undefined,
       statesMax: options.statesMax ?? options.aids.defaultStatesMax(model),
-      // With `isOutOfTime`, a batch may be a single state: some steps of a machine take milliseconds, and the search
-      // must stop in time.
+      // If the caller has set a time limit (`isOutOfTime`), the search may pause after a single state. Some steps of a
+      // machine take milliseconds, so expanding many states at once could overrun the limit.
       batchMin: 'isOutOfTime' in options ? 1 : undefined,
     };
     const obsolete = new ObsoleteReduction(
@@ -76,8 +76,8 @@ export class PlainRun extends SearchRun implements StoredRun {
   }
 
   /**
-   * Whether the search may test for unbounded messages. That needs the parents of the states, and is pointless once the
-   * search has finished.
+   * Whether the search may test if the number of messages in flight can grow without limit. The test needs to know from
+   * which state each state was reached, and is pointless once the search has finished.
    */
   get #mayProbe(): boolean {
     const { ending, store } = this.search;
@@ -110,7 +110,8 @@ export class PlainRun extends SearchRun implements StoredRun {
     const found = this.found();
     const { system, search, model, canonicalForm } = this;
     const isCutShort = !found.isExplored && found.ending !== 'stopped';
-    // The parts with the most values aren't counted if memory has run out, because counting them takes more memory.
+    // If a search is cut short, its outcome names the parts of the state that have the most distinct values. Skip that
+    // if memory has run out, because counting the values takes more memory.
     const hasLargest =
       isCutShort && found.ending !== 'bytesMax' && model.protocol.machine === undefined;
     return {
@@ -124,8 +125,8 @@ export class PlainRun extends SearchRun implements StoredRun {
   }
 
   /**
-   * Measures the coverage. The search is a parameter, because a check that raises its bound may have restarted since
-   * the outcome was made.
+   * Measures which parts of the spec a search has exercised. That search is passed in, because `this.search` may have
+   * been replaced by then: a check that raises its bound can start again.
    */
   #coverage(
     { properties: results, isExplored }: SearchResult,

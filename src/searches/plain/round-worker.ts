@@ -39,8 +39,8 @@ class OwnBuffers {
   readonly sink: Successors;
   readonly recent: RecentStates;
   /**
-   * This thread's write positions in the shared lists of a round. The WebAssembly kernel's `arrive` reads and updates
-   * them.
+   * The positions at which this thread writes next in the arrays of new states that all threads share. The WebAssembly
+   * function `arrive`, which records new states, reads and updates these positions.
    */
   readonly part: Int32Array;
 
@@ -206,8 +206,8 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Expands states from `state` on into this thread's buffer, or leaves `state` to the main thread. Returns the next
-   * state to expand.
+   * Computes the successors of one or more stored states, from the index `state` on, into this thread's buffer. If it
+   * can't expand `state`, it leaves that state to the main thread. Returns the index of the next state to expand.
    */
   #expand(state: number, end: number): number {
     const { sink, recent } = this.#own!;
@@ -232,8 +232,8 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Removes the successors from `first` on that are outside the constraint. Returns false if the constraint's value
-   * isn't known yet for one of them.
+   * Removes the successors that violate the spec's `constraint` from this thread's buffer, from the index `first` on.
+   * Returns false if the constraint's value isn't known yet for one of them.
    */
   #removeOutside(first: number): boolean {
     const { sink, memory } = this.#own!;

@@ -14,7 +14,7 @@ export interface RoundBuffers {
    * hash.
    */
   readonly arrivals: Int32Array;
-  /** The number of integers in one entry of `arrivals`. */
+  /** The number of integers that one state takes in `arrivals`, the list of the new states of a round. */
   readonly arrivalLength: number;
   /**
    * For each chunk of the queue, a log of the new states found from it, with room for `notesPerChunk` entries and an
@@ -23,8 +23,8 @@ export interface RoundBuffers {
   readonly log: Int32Array;
   readonly notesPerChunk: number;
   /**
-   * The logs of the new states that the main thread has found, from the states that the workers have left to it. There
-   * is one log per chunk, each with an end marker.
+   * Workers leave some states for the main thread to expand. This records the new states that the main thread finds
+   * from them: one log for each chunk of the queue, each with an end marker.
    */
   readonly leftLog: Int32Array;
   /** For each chunk of the queue, `chunkFields` integers that locate its entries in `log` and `leftLog`. */
@@ -44,8 +44,8 @@ export interface RoundBuffers {
 export const chunkFields = 3;
 
 /**
- * The number of integers in one log entry of a parallel round. It records a new state, its place in the hash table, and
- * a parent.
+ * The threads of a parallel search log the new states that they find. One entry takes this many integers, and records a
+ * new state, its place in the hash table, and a state that leads to it.
  */
 export const noteLength = 4;
 

@@ -145,7 +145,8 @@ export class CanonicalOrder {
         const here = group[place]!;
         let least = here;
         for (let at = place + 1; at < group.length; at += 1) {
-          // Take the last of equal minima: it needs fewer swaps.
+          // Find the process with the lowest hash for this position. If several have that hash, take the last one,
+          // because the sort then needs fewer swaps.
           const color = colors[group[at]!]!;
           if (color <= colors[least]! && color < colors[here]!) least = group[at]!;
         }

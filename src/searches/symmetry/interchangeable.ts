@@ -55,7 +55,10 @@ export class Interchangeability {
    */
   readonly #answered: MessageAt[] = [];
   readonly #followed: DroppedAt[] = [];
-  /** For each process, the number of local states whose enabled actions were compared. */
+  /**
+   * For each process, how many of its local states have been checked to enable the same actions when two processes are
+   * swapped.
+   */
   readonly #localCounts: number[] = [];
 
   /** @throws FaultlineError `FL404` if the model treats some interchangeable processes differently. */
@@ -84,8 +87,8 @@ export class Interchangeability {
       stateSlots.obsolete.orbitOf = (asked) => this.#orbitOf(asked);
       stateSlots.obsolete.onFollow = (reached) => this.#followed.push(reached);
     }
-    // Only partitions that list processes need a check. An entry of `shapes` that is a string treats all processes
-    // alike.
+    // Check that swapping two processes turns each allowed partition into an allowed one. That is only needed if
+    // `shapes` lists processes by name: a shape such as `'halves'` treats all processes alike.
     if (model.faults.partition?.shapes?.some((shape) => typeof shape !== 'string') !== true) return;
     for (const exchange of this.#exchanges) {
       for (const at of stateSlots.partitions.keys()) exchange.partition(at + 1);
@@ -99,7 +102,8 @@ export class Interchangeability {
    */
   verify(): void {
     this.#verifyObsolete();
-    // A comparison computes permuted steps and local states, which must be compared in turn, until none is new.
+    // Comparing a step with its version for swapped processes may compute new steps and local states. These must be
+    // compared in turn, until none is new.
     do {
       for (const step of this.#taken) {
         for (const exchange of this.#exchanges) this.#compare(step, exchange);
@@ -175,8 +179,8 @@ export class Interchangeability {
       for (const exchange of this.#exchanges) this.#compareObsolete(asked, exchange);
     }
     this.#answered.length = 0;
-    // When a state is put into canonical order, another process may take the receiver's place. So a message that was
-    // dropped as obsolete has to stay obsolete in the permuted local states, too.
+    // Putting the processes of a state into canonical order may move the receiver of a message to another place. So a
+    // message that was dropped as obsolete must also be verified to stay obsolete with two processes swapped.
     for (const earlier of this.#followed) {
       const after = { earlier, action: undefined };
       const images = this.#exchanges.map((exchange) => ({ ...exchange.messageAt(earlier), after }));
@@ -213,7 +217,7 @@ export class Interchangeability {
     if (image !== undefined && this.#isImage(own, image, exchange)) return;
     for (const { outcome } of image === undefined ? [] : [own, image]) {
       const { next, emissions } = outcome.step;
-      // If the process has actors, the context of each actor is in its `data`: see `withData`.
+      // Collect the contexts of the process after the step. If it runs actors, each actor has a context, in its `data`.
       const contexts: readonly unknown[] = next.actors?.actors.map(({ data }) => data) ?? [
         next.snapshot.context,
       ];
@@ -268,8 +272,9 @@ export class Interchangeability {
     const image = exchange.value(slot, state);
     const observation = table.observation(there);
     const after = table.hear(image, observation);
-    // Also compare the results of `hearAll`, which differ from those of `hear`: the monitor stays in a violating state
-    // that it passes through, and remembers that it has left a hot state (one that it must not stay in forever).
+    // `hear` gives the monitor's state after one observation, and `hearAll` its state after a whole step. The latter
+    // also keeps a violating state that the monitor has passed through, and records that it has left a hot state (one
+    // that it must not stay in forever). So swapping two processes must be tested with both.
     const staying = table.hearAll(state, [table.observation(event)]);
     const staysAlike = table.hearAll(image, [observation]) === exchange.value(slot, staying);
     if (staysAlike && after === exchange.value(slot, next)) return;
@@ -361,9 +366,9 @@ interface Emitted {
    * a crash can tell apart. Within one stage, the order of messages to different receivers doesn't matter.
    */
   readonly stage: number;
-  /** The index of the receiver; -1 for an observation. */
+  /** The index of the process that receives this message, or -1 if this is an observation, which has no receiver. */
   readonly to: number;
-  /** The number of the message; -1 for an observation. */
+  /** The number of this message in the table of all messages, or -1 if this is an observation. */
   readonly message: number;
   readonly data: unknown;
 }

@@ -3,12 +3,12 @@ import { isCollection, membersOf } from '../../protocol/values/object-kinds.ts';
 
 /** A permutation of interchangeable processes. */
 export interface ProcessPermutation {
-  /** For each process, by index, the index of the process that it replaces. */
+  /** For the index of each process, the index to which it moves. `[1, 0, 2]` swaps the first two processes. */
   readonly places: readonly number[];
   readonly names: ProcessNames;
 }
 
-/** For each process, by name, the name of the process that it replaces, in the order of the processes. */
+/** A renaming of processes: maps each old name to the new one. The keys are in the order of the model's processes. */
 export interface ProcessNames extends ReadonlyMap<string, string> {
   /**
    * The paths of the lists of process names whose order matters. Renaming sorts all other such lists, as if they were

@@ -155,16 +155,16 @@ export class Exchange {
   }
 
   /**
-   * Renames the processes in the data of a local state. The possible results of the state's actors are taken from the
-   * declaration of `owner`, so they need not be the original's results with the processes renamed.
+   * Renames the processes in the data of a local state. What the state's actors may answer, such as the results of a
+   * promise, isn't renamed: it is read anew from the declaration of `owner`.
    */
   #renamedIn(
     owner: Pick<ProcessDeclaration, 'chart'> & DeclaredEnvironment,
     state: LocalState,
   ): LocalState {
     const image = withData(owner.chart, state, (data) => this.#renamed(data), owner);
-    // Renaming keeps each object or makes a new one. So if the original state can be rebuilt exactly from its data, the
-    // renamed state can, too.
+    // Renaming processes leaves each object in the data as it is, or replaces it with a new one. So if the original
+    // local state can be rebuilt exactly from its data, the renamed one can, too.
     image.isRebuildable = state.isRebuildable;
     return image;
   }
@@ -198,7 +198,8 @@ export class Exchange {
     const { event, from, to } = messageTable.message(message);
     const sent = { ...this.#renamed(event), to: processes[places[to]!]!.declaration.id };
     const image = messageTable.number(places[from]!, sent);
-    // `item` is one number that encodes a message and its remaining delay. Only the message changes.
+    // `item` is one number that encodes a message and its remaining delay. Replace the message by its counterpart with
+    // the two processes swapped, and keep the delay.
     return item - messageTable.itemOf(message) + messageTable.itemOf(image);
   }
 
@@ -271,7 +272,8 @@ export class Exchange {
     const { counters, workCounters } = faults;
     const { counts, spent, partition, down } = faults.record(value);
     return faults.numberOf({
-      // Each process takes over the count of faults from the process that moved into its place.
+      // The counts of faults move with the swapped processes: if A had crashed once and B never, now B has crashed
+      // once.
       counts: counters.map(({ use, process }) => {
         const before = process === undefined ? undefined : this.permutation.places.indexOf(process);
         return counts[counters.findIndex((one) => one.use === use && one.process === before)] ?? 0;

@@ -60,7 +60,10 @@ class Representatives implements CanonicalForm {
   readonly #steps = new Successors();
   readonly #slots: [Int32Array, Int32Array] = [new Int32Array(0), new Int32Array(0)];
   readonly #images = new WeakMap<Check, ImageSearch>();
-  /** The value of `system.computed` when the steps of interchangeable processes were last compared. */
+  /**
+   * How many steps the system had computed and cached when they were last checked to treat interchangeable processes
+   * alike. If `system.computed` differs, there are new steps to check.
+   */
   #verified = -1;
 
   /**
@@ -167,11 +170,11 @@ class Representatives implements CanonicalForm {
       this.#charts.verify();
       this.#verified = system.computed;
     }
-    // Stored states may only switch to the system's new way of packing states during an expansion that has computed
-    // something new. The successors are then discarded.
+    // If this expansion has computed a new step, and the system now packs states into bits differently than the store,
+    // discard the successors and adopt the new packing below. The store may only switch during such an expansion.
     isValid &&= system.computed === computed || this.isTableNow;
-    // A dry run of putting the successors into canonical order. It ensures that `represent` never meets a value for
-    // which the packed form of a state has too few bits.
+    // Put the processes of each successor into canonical order, but discard the results. This only tests that the
+    // results fit into the bits of a stored state, which `represent` later relies on.
     if (isValid && this.#arrangeAll(sink, count, false)) return;
     sink.count = count;
     this.#adoptLayout();
@@ -183,7 +186,7 @@ class Representatives implements CanonicalForm {
    */
   #expandRepacked(words: Int32Array, offset: number, sink: Successors): boolean {
     const steps = this.#steps;
-    // Permuting states has added values to the tables that the system reads.
+    // Swapping processes may have produced new values, such as local states. Let the system adapt to them first.
     this.#system.refresh();
     expandSlots(this.#system, slotsNow(this.#system, this.#read(words, offset, 0)), steps);
     const { layout } = this.#system;
@@ -203,8 +206,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Whether the stored states are packed in the way that the system currently uses, so that its tables can compute
-   * their successors without repacking.
+   * Whether the stored states have the same bit layout that the `System` now uses. If so, the system's cached steps
+   * apply to them directly. Otherwise each state has to be converted first.
    */
   get isTableNow(): boolean {
     return this.layout === this.#system.layout;
@@ -350,8 +353,9 @@ class Representatives implements CanonicalForm {
       return states.filter((slots) => sameSlots(this.arrange(slots), wanted));
     };
     for (const state of path) way.push(nextLike(state)[0]!);
-    // Any real path to the last stored state will do. But the violation or witness may depend on the step after that
-    // state, so each matching step is tried.
+    // Each stored state stands for all permutations of its processes, and any real path through such permutations will
+    // do. But if a final step into `last` follows, the violation or witness may depend on which step that is. So each
+    // step into a permutation of `last` is tried.
     const ways = last === undefined ? [way] : nextLike(last).map((end) => [...way, end]);
     const end = last ?? path.at(-1)!;
     for (const found of ways) {
@@ -371,7 +375,8 @@ class Representatives implements CanonicalForm {
     const back: Exchange[] = [];
     this.arrange(from, there);
     this.arrange(to, back);
-    // Each swap is its own inverse, so the reversed list leads from the canonical order back to `to`.
+    // `back` has the swaps of processes that put `to` into canonical order. Each swap undoes itself, so the same swaps
+    // in reverse lead from the canonical order to `to`.
     return [...there, ...back.toReversed()];
   }
 

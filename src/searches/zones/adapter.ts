@@ -66,11 +66,16 @@ interface ZoneSearchOptions {
   readonly isClimbed: boolean;
   /** Whether the zone search is the only search left, so that it has to report why it has stopped. */
   readonly isAlone: () => boolean;
-  /** Computes the result of each property from some entries of the ledger. */
+  /**
+   * Derives the result of each property, including its verdict, from the ledger entries that the zone search passes in.
+   */
   readonly resultsFrom: (ledger: Ledger) => readonly PropertyResult[];
 }
 
-/** From this number of zones on, the search reports its count as high, which tells the schedule that ticks have little hope. */
+/**
+ * From this many zones on, the search reports that the model has many. The check concludes that a search which takes
+ * time tick by tick would probably have too many states to finish.
+ */
 const manyZones = 10_000;
 /** The limit on the memory of zones. They are objects, and Node's heap is smaller than the computer's memory. */
 const heapBytesMax = 2 ** 29;
@@ -348,7 +353,7 @@ function growingListOf({ obstacle, graph }: ZoneRun): ConfirmedGrowth | undefine
   return { what: obstacle.list, most: obstacle.size, isOfMessages: false, sources: () => sources };
 }
 
-/** Whether the path from the root to a node has more than `longRunSteps` steps. */
+/** Whether the search has taken more than `longRunSteps` steps to reach a node of the zone graph. */
 function isFar(node: ZoneNode): boolean {
   let count = 0;
   for (let { parent } = node; parent !== undefined && count <= longRunSteps; { parent } = parent)
@@ -361,8 +366,8 @@ function hindranceOf(run: ZoneRun): Hindrance | undefined {
   const { steps, proof, obstacle = [...run.unfollowed.values()][0] } = run;
   if (obstacle?.message.startsWith(needsFixedName) === true) return { kind: 'name' };
   if (obstacle !== undefined && !(obstacle instanceof UnboundedGrowth))
-    // For the kind `expression`, the report advises using only comparisons on times and counters. That doesn't help
-    // with a loop such as `i < version`, whose test is a comparison already.
+    // If the reason quotes an expression, the report advises the user to only compare times and counters. Leave that
+    // advice out for a loop such as `i < version`, whose test is a comparison already.
     return obstacle instanceof Unsupported && /^`(?!.* loops up to )/.test(obstacle.why)
       ? { kind: 'expression' }
       : undefined;

@@ -21,10 +21,14 @@ interface Field {
   isCounter: boolean;
   /** Whether the field counts up or down, as in `version + 1`. False if it only gets unchanged copies of counters. */
   counts: boolean;
-  /** The fields that are copied into this field, each with the lowest constant that is added. */
+  /**
+   * The names of the fields whose values are assigned to this field, each with the lowest constant that is added on the
+   * way. For `next = version + 1`, the field `next` has the source `version` with the constant 1.
+   */
   readonly sources: Map<string, number>;
   /**
-   * This field, and all fields that it is copied from, copied to or compared with, directly or through other fields.
+   * The fields whose values are related to this field's: itself, and all that it is copied from, copied to or compared
+   * with, directly or through other fields.
    */
   family: Set<Field>;
 }
@@ -43,8 +47,8 @@ const smallLimitMax = 16;
 /** A list that has grown this often probably grows forever. */
 const growthsMax = 12;
 /**
- * Each stimulus or timeout that a budget allows may add this many items to a list, such as a request, its retry and its
- * result.
+ * A list may grow this many more times, for each stimulus or timeout that the budgets allow, before it counts as
+ * growing forever. One stimulus may add a request, its retry and its result, for example.
  */
 const growthsPerWork = 3;
 
@@ -98,8 +102,8 @@ export class Fields {
    */
   isCounter(name: string, value: number, isInContext: boolean): boolean {
     const field = this.#noted(name, value);
-    // Most numbers in messages are copies, or arguments such as a lifetime. So their maximum has to rise more often
-    // before they are treated as counters.
+    // Most numbers in messages are copied from a context, or are arguments such as the lifetime of a lease. So a field
+    // of a message must reach a new maximum more often than a field of a context before it is treated as a counter.
     const risesMax = isInContext ? field.risesMax : rises.many;
     if (field.records.rises >= risesMax || field.records.falls >= rises.many) this.#promote(field);
     return field.isCounter;
@@ -145,7 +149,8 @@ export class Fields {
     field.sources.set(plus.field, Math.min(offset, field.sources.get(plus.field) ?? Infinity));
     if (plus.kind === 'time') return;
     if (isInContext) this.#promote(field);
-    // If the field is no counter itself, as in the message `{ args: [attempt + 1] }`, reports name its source.
+    // Mark the field as counting up or down, so that reports name it. If the field is no counter itself, as in the
+    // message `{ args: [attempt + 1] }`, mark the field that the value comes from (`attempt`) instead.
     if (offset !== 0) (field.isCounter ? field : this.#field(plus.field)).counts = true;
     this.#join(name, plus.field);
   }

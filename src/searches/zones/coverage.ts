@@ -29,8 +29,8 @@ export function zoneCoverage(
     },
     isEver: (_, holds) => run.mayBeTrue(holds),
   });
-  // If a `stimuli` function offers an event that no replayed run has met, `system` takes that event's type for the type
-  // of a message. Such "messages" must not be reported as unexercised.
+  // `system` only knows the stimuli that replayed runs have met, and mistakes any other event of a `stimuli` function
+  // for a message. Such a "message" must not be reported as unexercised.
   const stimuli = items
     .filter(({ kind }) => kind === 'stimulus')
     .map((one) => partKey({ ...one, kind: 'message' }));
@@ -59,7 +59,10 @@ function markEdges(run: ZoneRun, log: CoverageLog): void {
   }
 }
 
-/** Marks as exercised the durable keys that some step has set, and the observations that some step has emitted. */
+/**
+ * Records two more things as exercised in the coverage: the fields of durable data that some step has set, and the
+ * observations that some step has emitted.
+ */
 function markData({ steps: { known, model } }: ZoneRun, log: CoverageLog): void {
   for (const item of log.items().filter(({ kind }) => kind === 'durable')) {
     const own = known.filter(({ owner }) => 'role' in owner && owner.role === item.role);

@@ -59,8 +59,8 @@ export type MessagePart = DiscretePart<ReferenceMessage> & SymbolicMessage;
 /** A discrete state, split into its global part, its processes and its messages in flight. */
 export interface DiscreteParts<Message = MessagePart> {
   /**
-   * The faults, the monitors, and which processes are down or paused. `data` is any state that agrees on these. The
-   * first variables are zero and the clocks.
+   * What belongs to no single process or message: the faults, the monitors, and which processes are down or paused. Its
+   * `data` is a whole state, of which only these parts are valid. Its first variables are zero and the clocks.
    */
   readonly globalPart: DiscretePart<ReferenceState>;
   readonly processes: readonly DiscretePart<ReferenceProcess>[];
@@ -179,8 +179,8 @@ export class DiscreteStateTable {
   readonly #layouts: VariableLayout[] = [{ table: this, deadlines: [], ranges: [] }];
   readonly #parts: DiscretePart[] = [];
   /**
-   * For each copy of a message in flight, its index in `#parts`. 0 means that the copy isn't stored yet: no message can
-   * have that index, because global data is always stored first.
+   * For each copy of a message in flight, its index in `#parts`, the list of stored processes, messages and global
+   * data. 0 means that the copy isn't stored yet: that index always belongs to global data, which is stored first.
    */
   readonly #copyIds = new IntList();
   readonly #partsByKey = new Map<string | number, DiscretePart>();
@@ -329,11 +329,13 @@ export class DiscreteStateTable {
     const local = disk ? undefined : this.#templates.local(declaration, process.state);
     const own = disk ?? local!;
     const state = local?.data ?? process.state;
-    // The order in which timers were started only matters if they have the same delay.
+    // Sort the running timers by delay, so that more states are equal: the order in which two timers were started only
+    // matters if they have the same delay.
     const delayOf = (timer: string) => state.timers.find(({ id }) => id === timer)!.delay;
     const order = process.order.toSorted((one, other) => delayOf(one) - delayOf(other));
     const failing = order.length === 0 ? [] : failingTimers(whole, process);
-    // Heartbeats keep renewing the timers in `renewed`, so these stay at their full duration and need no variable.
+    // Some timers await another process, whose heartbeats always restart them in time. They stay at their full
+    // duration, so they need no variable for a deadline.
     const renewed = failing.filter((timer) => isRenewed(model, process, timer));
     if (renewed.some((timer) => isSymbol(process.ticks[timer])))
       terms.giveUp('makes a running timer await another process');

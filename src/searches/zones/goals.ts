@@ -41,7 +41,7 @@ type Predicate = (...views: View[]) => boolean;
 
 /** Evaluates properties on zones, and finds the parts of a zone that violate or witness them. */
 export class ZoneGoals {
-  /** How often a property has been called. It goes into the estimates of work and memory. */
+  /** How often a property has been evaluated. It goes into the estimates of work and memory. */
   count = 0;
   /**
    * The ids of the discrete states in which the protocol may get stuck or end. They are only collected for a
@@ -74,8 +74,8 @@ export class ZoneGoals {
   }));
   readonly #predicates: Predicate[] = [];
   /**
-   * The call of a predicate that `#split` is evaluating. All cache entries reach it through the one function `#answer`,
-   * so that they needn't each keep a closure in memory.
+   * Evaluates the predicate that `#split` is working on, for the current state or step. The cached results all call it
+   * through `#answer`, so that they needn't each keep their own closure in memory.
    */
   #question: () => boolean = () => false;
   readonly #answer = () => this.#question();
@@ -319,8 +319,8 @@ export class ZoneGoals {
   }
 
   /**
-   * Restricts a zone to the times at which all suspended timers, and all messages that a fault holds back, are past
-   * their deadlines. Before that, a tick still changes the state, so the run hasn't ended.
+   * Restricts a zone to the times at which all deadlines have passed, including those of the timers and messages that a
+   * fault holds up. Until then, a tick still changes the state by counting them down, so the run hasn't ended.
    */
   #afterCountdowns({ variables }: DiscreteState, zone: Zone): Zone {
     const { length } = this.#steps.waits.variables;

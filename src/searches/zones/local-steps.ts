@@ -123,7 +123,8 @@ export class SymbolicSteps implements SymbolRules {
    * functions and instances, so its fields are compared by identity, and only its durable data by value.
    */
   #keyOf(trigger: Trigger): string {
-    // Two errors of an actor may differ only in their `message`, which `orderedText` alone doesn't see.
+    // Two errors that an actor answers with may differ only in their `message`. `orderedText` leaves that property out,
+    // so the key also includes the result of `canonical`.
     if (trigger.kind === 'answer')
       return orderedText([trigger, canonical(trigger, 'an answer', 'any')]);
     if (trigger.kind !== 'start')

@@ -53,8 +53,8 @@ export class MessageSummaries {
    */
   turnOn(): boolean {
     const { network, time, faults, processes } = this.#steps.model;
-    // When a process restarts, its messages in flight to some servers are marked as sent before the restart. That would
-    // turn a summary of many copies into a single marked message.
+    // When a process restarts, its messages in flight to some servers get a mark that says "sent before the restart".
+    // Marking a summary would turn its many copies into a single message, so such a model gets no summaries.
     if (faults.crash?.restart === true && processes.some(needsMarks)) return false;
     const mayWait = network.delivery === 'keeps' || network.ignored === 'deferred';
     if (this.isOn || mayWait || network.reordering || time.timeouts === 'accurate') return false;
@@ -96,8 +96,8 @@ export class MessageSummaries {
     const isLost =
       (isDown && crash?.restart !== true) ||
       (partition?.heal === false && isCut(globalPart, from, to));
-    // If all faults share a `total` budget, the undeliverable message stays: losing it could use up the budget, so that
-    // no other fault can end a deadlock.
+    // If all faults share a `total` budget, keep even a message that can never arrive. Losing that message counts as a
+    // fault and could use up the budget, so that no other fault is left to end a deadlock.
     if (!isLost || total !== undefined) return false;
     this.types.add(message.type);
     this.hasDropped = true;
@@ -135,7 +135,8 @@ export function withRestOfSummary(
   after: readonly SymbolicMessage[],
 ): readonly SymbolicMessage[] {
   const { low, high, due } = boundsOf(summary);
-  // A request that was sent again may now be ahead of the summary in the list.
+  // Put the summary back behind the message that came before it. Its old index may be wrong, because the step may have
+  // sent a request again, which is now ahead of the summary in the list.
   const place = before.indexOf(summary);
   const at = place === 0 ? 0 : after.indexOf(before[place - 1]!) + 1;
   return after.toSpliced(at, 0, withTerms(summary, [...high, ...due, ...low, ...high]));

@@ -135,8 +135,8 @@ export class RealRuns {
   }
 
   /**
-   * Searches backward from `last` for a path of zones that begins before the initial state, and returns the start of
-   * that path. Each zone on the path is narrowed to the values from which a run can still reach `last`.
+   * Searches backward from `last`, the end of a run, for a path of zones that leads there from the root of the zone
+   * graph. Returns the first stop of that path. Each zone on it is narrowed to the values that can still reach `last`.
    */
   *#firstWaypoint(last: Waypoint, unit: number): Pausable<Waypoint | undefined> {
     const { terms, waits } = this.#steps;
@@ -174,8 +174,8 @@ export class RealRuns {
       .map(round)
       .filter((one) => one !== undefined);
     const nodes = [exact.node];
-    // Collects all nodes that were merged into this one, directly or not. The oldest come last, and have the shortest
-    // runs.
+    // Collect all nodes of the zone graph that were merged into this node, directly or not, and that overlap the zone.
+    // The oldest come last, and the shortest runs lead to them.
     for (const { merged } of nodes)
       nodes.push(...merged.filter((one) => intersection(one.zone, zone) !== undefined));
     for (const { parent, via } of nodes.reverse()) {
@@ -238,7 +238,7 @@ export class RealRuns {
       return [Math.max(0, low - point[clock]!), Math.min(high - point[clock]!, left)] as const;
     };
     const latest = timeLeftAt(point, deadlines) === 0 ? 0 : movesOf(nowIndex)[1];
-    // How long the run has to wait at least, so that each drifting clock can show a time that the zone allows.
+    // Lower limits on how long the run has to wait, so that each drifting clock can reach a time that the zone allows.
     const needs = clocks.slice(1).flatMap((clock) => {
       const n = point.length;
       const ahead = point[clock]! - point[nowIndex]!;

@@ -147,8 +147,8 @@ export class Replays {
   }
 
   /**
-   * Takes the steps of a run in a system, and returns its states and actions. Undefined if an action isn't enabled, or
-   * if `shows` rejects the result.
+   * Replays the steps of a run in a `System`, and returns its states and actions. Undefined if an action isn't enabled,
+   * or if the caller's test `shows` rejects the replayed run, for example because it violates nothing.
    */
   *#follow(
     system: System,
@@ -214,7 +214,8 @@ export class Replays {
     const ms = after[nowIndex]! - before[nowIndex]!;
     const errors = waits.drifting.flatMap((id, at) => {
       const sign = Math.sign(after[nowIndex + 1 + at]! - before[nowIndex + 1 + at]! - ms);
-      // If no code reads the clock and the process has no running timer, its drift needs no action in the trace.
+      // The drift of a process's clock only has an effect if some code reads the clock or the process has a running
+      // timer. Otherwise the trace leaves that drift out.
       const isMeasured =
         hasClocks(model) ||
         discrete.state.processes.some(

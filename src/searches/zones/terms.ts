@@ -329,8 +329,8 @@ export class Terms {
    * begins, so both answers are tried.
    */
   #isRoundedAtMost(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
-    // `a <= b` and `b < a` must get opposite answers even if the answer is guessed. So the variables are put in a fixed
-    // order, with zero last.
+    // `a <= b` and `b < a` must get opposite answers, even if a comparison of whole seconds has to be guessed. So both
+    // are turned into the same question, by putting the variables in a fixed order, with the constant zero last.
     if (plus.symbol < minus.symbol) return !this.#isRoundedAtMost(minus, plus, -1 - most);
     const unrounded = this.add(plus.rounds ?? plus.symbol, minus.rounds ?? minus.symbol, -1);
     if (minus === this.zero) return this.isAtMost(unrounded, startOfSecond(most) + 999);

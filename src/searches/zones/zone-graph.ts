@@ -65,8 +65,8 @@ export interface ZoneEffect extends DiscreteParts<SymbolicMessage> {
   /** The process that takes the step, as it was before the step. Undefined for the network and for an initial state. */
   readonly process: ReferenceProcess | undefined;
   /**
-   * The state after the step. Of its processes and messages, read only those that `neighborhood` names. The others may
-   * be wrong, because this object is reused for states that differ in them.
+   * The state after the step. This object is reused for all states that agree on the processes and messages that the
+   * step can read or change (its `neighborhood`). So its other processes and messages may be wrong: don't read them.
    */
   readonly after: ReferenceState;
   /** The local steps of charts that were computed for this action, including those for its other outcomes. */
@@ -146,8 +146,8 @@ export class ZoneGraph {
    */
   readonly #moves: Cases<Cases<readonly ZoneEffect[]>[]>[] = [];
   /**
-   * For each discrete state, the states that follow it by a step before which no time can pass, all as ids. A cycle
-   * among them would stop time.
+   * For the id of each discrete state, the ids of the states that it leads to by a step before which no time can pass,
+   * such as a timeout with the delay 0. A cycle of such steps would stop time.
    */
   readonly #instantTargets = new Map<number, Set<number>>();
   /** Whether a message or a timer without a delay has occurred. Only then is `#instantTargets` filled. */
@@ -185,8 +185,8 @@ export class ZoneGraph {
         const moves = offered.value ?? [];
         for (let at = 0; at < moves.length; at += 1) {
           this.#addEdges(moves[at]!, parts, offered, found);
-          // Most candidate actions are disabled whatever the times and counters are, so they are removed from the
-          // cache.
+          // Most candidate actions are disabled whatever the times and counters are. Remove such an action from the
+          // cached list, so that it isn't tried again.
           if (moves[at]!.constant?.length === 0) {
             moves.splice(at, 1);
             at -= 1;
@@ -301,7 +301,8 @@ export class ZoneGraph {
     return [messages, ...(summary ? [withRestOfSummary(summary, old, messages)] : [])].map(
       (left) => {
         const id = this.effects.length;
-        // A summary stands for finitely many messages, so taking one after another can't stop time forever.
+        // A summary stands for finitely many messages, so delivering them one after another can't stop time forever.
+        // That is why `isInstant` is false for a step that leaves the rest of a summary in flight and adds no message.
         const effect: ZoneEffect = {
           id,
           action,
@@ -472,8 +473,9 @@ function neighborhoodsOf(model: Model): readonly Neighborhood[] {
     ),
     sees: seesAll ? () => true : sees,
   });
-  // The steps of a process depend on the messages that it has sent itself in two cases. With `order: 'set'`, sending a
-  // message that is already in flight does nothing. And a restart or a lost reply depends on the earlier requests.
+  // A process's steps usually don't depend on the messages that it has sent and that are still in flight. There are two
+  // exceptions. With `order: 'set'`, sending a message that is already in flight does nothing. And the effect of a
+  // restart or of a lost reply depends on the process's earlier requests to a server.
   const mayRestart = (process: ProcessDeclaration) =>
     faults.crash?.restart === true && canFail(model, 'crash', process);
   const seesSent = (process: ProcessDeclaration, to: string) => {

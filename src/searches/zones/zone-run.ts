@@ -66,7 +66,10 @@ const workOf = {
  */
 const bytesOf = { property: 150, effect: 2000, step: 1000 };
 
-/** A random walk picks actions with a weight for each type of action. It draws these weights from this range. */
+/**
+ * At random, each walk through the zones gives each type of action a weight from this range. The higher the weight, the
+ * more often the walk picks that type.
+ */
 const kindWeights = { from: 1, to: 8 };
 
 /**
@@ -500,7 +503,8 @@ export class ZoneRun {
     const cells = new CellGraph(this, terms);
     this.#cells = cells;
     const vertices = yield* productOfCells(cells, terms.violations);
-    // If a budget cuts the graph off, a finite run may violate the property without leading to any cycle.
+    // The search doesn't go on after a step that exceeds a budget. So a run that has already violated the property may
+    // end there without reaching any cycle, and has to be looked for separately.
     const beyond = this.graph.effectsOverBudget;
     const lost = beyond.length > 0 ? violatedAmong(vertices, terms.violations) : [];
     for (const { cell } of lost.slice(0, walksMax)) yield* this.#replay(name, cell.node, cell);
@@ -509,7 +513,9 @@ export class ZoneRun {
     this.goals.requireSummariesUnseen();
     const isDemanded = (one: ZoneEffect) =>
       (one.action as Action).kind === 'timeout' || cells.classesOf(one).length > 0;
-    // Perhaps no fair run stays within the budgets. A search in ticks can tell, and the climb looks beyond them.
+    // No cycle violates the property, but a budget has cut off a step that fairness demands. So the property may only
+    // seem to hold because no fair run stays within the budgets. Leave it to a search in ticks, unless the climb checks
+    // the runs beyond the budgets.
     if (components.length === 0 && !this.#isClimbed && beyond.some(isDemanded))
       throw new Unsupported('a budget ends runs that fairness would continue');
     if (components.length === 0) return !cells.hasGap;
@@ -595,8 +601,8 @@ export class ZoneRun {
   }
 
   /**
-   * Checks the undecided safety properties at a node, and tries to replay each violation or witness. Returns the parts
-   * of the zone in which a property throws an error.
+   * Checks the undecided safety properties at a node of the zone graph, and tries to replay each violation or witness
+   * with concrete times. Returns the parts of the node's zone in which a property throws an error.
    */
   *#checkSafety(
     node: ZoneNode,

@@ -31,24 +31,26 @@ import {
  */
 export const precisions = ['hull', 'ordered', 'extrapolated', 'exact'] as const;
 
-/** How coarsely one exploration of all zones stores them: one of the {@link precisions}. */
+/** How coarsely the search stores zones while it explores them, from `hull` to `exact`: see {@link precisions}. */
 export type Precision = (typeof precisions)[number];
 
 /** A node of the zone graph: a discrete state with a zone, and the step by which the search has reached it. */
 export interface ZoneNode {
   readonly discrete: DiscreteState;
   readonly zone: Zone;
-  /** The node from which the search has reached this one. Undefined for the root. */
+  /**
+   * The node of the zone graph from which the search has reached this one. Undefined for the node at which it starts.
+   */
   readonly parent: ZoneNode | undefined;
   /** The index of the edge that leads here, among the edges of `parent`. */
   readonly via: number;
-  /** The earlier nodes whose zones are part of this one. */
+  /** The earlier nodes of the zone graph that this node has replaced, because its zone includes theirs. */
   readonly merged: readonly ZoneNode[];
 }
 
 /**
- * A node whose data lies in the typed arrays of a `ZoneStore`. There can be millions, so these objects are made on
- * demand.
+ * A node of the zone graph whose data lies in the typed arrays of a `ZoneStore`. There can be millions of nodes, so
+ * these objects are made on demand.
  */
 export class StoredNode implements ZoneNode {
   readonly index: number;
@@ -103,7 +105,9 @@ const Column = {
   raises: 7,
   count: 8,
 } as const;
-/** The nodes are stored in blocks of `2 ** blockBits` rows, so that the store grows without copying. */
+/**
+ * The nodes of the zone graph are stored in blocks of `2 ** blockBits` nodes, so that the store grows without copying.
+ */
 const blockBits = 12;
 
 /**
@@ -145,7 +149,7 @@ export class ZoneStore {
   /** An estimate of the microseconds spent on storing and comparing zones. */
   work = 0;
   #zoneBytes = 0;
-  /** The node at which the search starts. Its edges lead to the initial states. */
+  /** The artificial node of the zone graph at which the search starts. Its edges lead to the initial states. */
   readonly root: StoredNode;
   readonly #precision: Precision;
   readonly #steps: SymbolicSteps;
@@ -253,7 +257,8 @@ export class ZoneStore {
   }
 
   /**
-   * Takes the next node to expand from the queue, and skips nodes that were replaced. Undefined if the queue is empty.
+   * Takes the next node of the zone graph from the queue of nodes to expand. It skips those that a node with a larger
+   * zone has replaced. Undefined if the queue is empty.
    */
   next(): StoredNode | undefined {
     while (this.frontier > 0 && this.read(this.#head, Column.older) < 0) this.#head += 1;
@@ -262,7 +267,10 @@ export class ZoneStore {
     return this.nodeAt(this.#head - 1);
   }
 
-  /** Finds a stored node of a discrete state whose zone includes `zone`. The same node always gives the same object. */
+  /**
+   * Finds a node of the zone graph that has this discrete state, and whose zone includes `zone`. Repeated calls return
+   * the same object for the same node.
+   */
   nodeAround(discrete: DiscreteState, zone: Zone): ZoneNode | undefined {
     const index = this.#indexAround(discrete, zone);
     return index === 0 ? undefined : getOrMake(this.#handedOut, index, () => this.nodeAt(index));
@@ -324,7 +332,10 @@ export class ZoneStore {
     return index;
   }
 
-  /** Queues a node with a zone, and returns its index. */
+  /**
+   * Adds a node to the zone graph and to the queue of nodes to expand, and returns the node's index. Only its zone is
+   * set: the caller fills in the rest.
+   */
   #append(zone: Zone): number {
     let hash = 0;
     for (let at = 0; at < zone.length; at += 1)
@@ -428,7 +439,8 @@ export class ZoneStore {
     const times = [0, ...time, ...durations].flatMap((ms) => errors.map((error) => ms + error));
     this.#scales = {
       key,
-      // Code may compare two times that lie two of the longest delays and two round trips of messages apart.
+      // The second argument is the largest difference between two times that the code is expected to test: twice its
+      // longest duration, plus two round trips of a message. Zones relax or drop the bounds beyond it.
       time: scaleOf(times, 2 * Math.max(...times) + 4 * delayMax + 1),
       counter: scaleOf([0, 1, ...counter], Math.max(1, ...counter) + 1),
     };
@@ -441,7 +453,7 @@ export class ZoneStore {
  * `constants`, and a bound beyond `limit` is relaxed or dropped.
  */
 interface Scale {
-  /** The bounds to which a zone may be widened, in ascending order. */
+  /** The values to which a growing bound of a zone may be raised when the zone is widened, in ascending order. */
   readonly constants: readonly number[];
   readonly limit: number;
 }

@@ -178,7 +178,8 @@ export function zoneWithout(zone: Zone, other: Zone): readonly Zone[] {
   if (includesZone(other, zone)) return [];
   if (intersection(zone, other) === undefined) return [zone];
   const n = dimensionOf(zone);
-  // Cut first along the bound of `other` that implies the most of its remaining bounds: that gives the fewest parts.
+  // Split `zone` along one bound of `other` at a time. Start with the bound that leaves the fewest other bounds to
+  // split along, because that gives the fewest parts.
   const [first] = other
     .flatMap((most, at) => {
       if (most >= zone[at]!) return [];

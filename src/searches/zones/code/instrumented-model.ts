@@ -225,8 +225,8 @@ class ChartCopier {
     );
 
   /**
-   * Copies an actor or its name, or rewrites the function that computes either. The name must not contain an unknown
-   * time or counter.
+   * Copies a reference to an actor, such as the target of `sendTo`, or rewrites the function that computes it. If the
+   * reference is a name, it must not contain an unknown time or counter.
    */
   readonly #address: Copy = (given) =>
     this.#computed(given, (result) => (isSymbolic(result) ? this.#refuseName(result) : result));

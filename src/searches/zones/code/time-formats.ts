@@ -25,7 +25,10 @@ export function scaled(
   return operator === '*' && format === 'seconds' && isExact ? terms.inFormat(value) : undefined;
 }
 
-/** For each method of `Math`, the milliseconds to add before rounding down. */
+/**
+ * To round an unknown time to whole seconds as `Math.floor`, `round` or `ceil` would, add this many milliseconds and
+ * then round down.
+ */
 const roundingMs = { floor: 0, round: 500, ceil: 999 };
 
 /** A method of `Math` that rounds. */
@@ -57,7 +60,8 @@ export function timeFrom(terms: Terms, value: unknown): number {
   const time = typeof value === 'string' ? timeInIsoText(terms, value) : primitiveOf(value);
   if (typeof time !== 'number' || !terms.isTime(time) || terms.formatOf(time) !== undefined)
     return terms.refuse('makes a date from an unknown format of', value);
-  // Dates are only valid, and their ISO texts only sort correctly, within a range of years.
+  // Dates are only valid, and their ISO strings only sort correctly, within a range of years. So have the search verify
+  // that no stored time can get too early.
   terms.needsRecentTimes = true;
   return time;
 }

@@ -80,7 +80,7 @@ export interface ZoneClass {
    */
   readonly family: string;
   readonly process: string | undefined;
-  /** If the actions are timeouts, the id of their timer. */
+  /** If the actions in this set are timeouts, the id of their timer. */
   readonly timer: string | undefined;
   /** If the actions are answers of an actor, the id of that actor. */
   readonly actor: string | undefined;
@@ -104,7 +104,7 @@ export interface SearchedZones {
 export class CellGraph {
   /** An estimate of the microseconds spent on this graph and on the searches in it. */
   work = 0;
-  /** An estimate of the memory that the links take. */
+  /** An estimate of the bytes that the edges between cells take. */
   bytes = 0;
   /** Whether the graph may lack runs, because a step has thrown an error or has led outside the stored zones. */
   hasGap = false;
@@ -203,8 +203,9 @@ export class CellGraph {
   }
 
   /**
-   * The sets of fair actions that an edge's action belongs to, each with the zone in which the edge is enabled. Weakly
-   * fair timers are left out if time passes without end, because time can't pass a due timer anyway.
+   * The sets of actions under a fairness assumption to which an edge's action belongs, each with the zone in which the
+   * edge is enabled. Timers with weak fairness are left out if time passes without end: time can't pass a due timer, so
+   * these fire anyway.
    */
   #offersOf({ effect, zone }: ZoneEdge) {
     return this.classesOf(effect)
@@ -260,7 +261,8 @@ export class CellGraph {
     for (const zone of zones) {
       const before = new Set(rest);
       rest = rest.flatMap((part) => zoneWithout(part, zone));
-      // If the state has many variables for times, subtracting zones is most of the work.
+      // Add the subtraction of zones to the estimate of the work. It dominates if the state has many variables for
+      // times.
       const newCount = rest.filter((part) => !before.has(part)).length;
       this.work +=
         (before.size * zone.length) / boundsPerWork.overlapTest +

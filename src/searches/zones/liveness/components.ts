@@ -34,7 +34,9 @@ export interface Vertex {
   readonly state: number;
   readonly isAccepting: boolean;
   readonly arcs: VertexArc[];
-  /** The previous vertex on a shortest path from the root. */
+  /**
+   * The previous vertex on a shortest path from the vertex at which all runs begin. Undefined for that first vertex.
+   */
   readonly parent: Vertex | undefined;
 }
 
@@ -211,7 +213,10 @@ class ValueFlow {
   readonly #components: Int32Array;
   /** For each variable at each vertex, 1 if it may take infinitely many values. */
   readonly #isMoving: Uint8Array;
-  /** The components of the data-flow graph that represent a single counter which only rises or only falls. */
+  /**
+   * The numbers of the strongly connected components, in the graph of how values flow between variables, that stand for
+   * a single counter which only rises or only falls.
+   */
   readonly #monotonic: ReadonlySet<number>;
 
   constructor(arcs: readonly VertexArc[]) {
@@ -275,7 +280,10 @@ class ValueFlow {
     return this.#isMoving[this.#placeOf(vertex, index)] === 0;
   }
 
-  /** Whether an edge is disabled once the variable at `index` is high enough, or with a negative `sign`, low enough. */
+  /**
+   * Whether an edge is disabled once the time or counter at `index` is high enough, as `retries` is in `retries < 5`.
+   * With a negative `sign`: once it is low enough.
+   */
   isLimited({ from, link: { zone } }: VertexArc, index: number, sign: number): boolean {
     const { variables } = from.cell;
     const n = variables.length;
