@@ -37,7 +37,10 @@ interface ClimbContext {
    * only grows.
    */
   readonly waits: () => readonly PropertyResult[];
-  /** Whether the check wants the findings of the climb now. */
+  /**
+   * Whether the climb should hand over its traces now. It holds them back, for example, while another search may soon
+   * find a shorter one.
+   */
   readonly isReporting: () => boolean;
   /** Whether the check has run so long that the climb should also try to raise numbers that rise only rarely. */
   readonly isLate: () => boolean;
@@ -211,8 +214,9 @@ export function entriesOfClimb(climb: Climb): Ledger {
       : "a long, fair run doesn't reach the goal, which looks like a livelock, unless it is an even longer job";
     return { kind: 'suspicion', property, by: 'climb', within: {}, notes: { why, cutOff } };
   });
-  // If a run has left the constraint or the user's bound, a threshold that the climb hasn't reached may be unreachable
-  // in the model. So report every threshold as reached.
+  // The check keeps a suspicion alive if it needs a counter to get higher than the climb has raised any. But if a run
+  // has left the constraint or the user's bound, such a value may be unreachable in the model. So report `Infinity` as
+  // the highest value, which dismisses these suspicions.
   const reached = climb.reach.map((one) => Math.abs(one.most));
   const most = climb.runs.hasLeftBounds ? Infinity : Math.max(0, ...reached);
   return [...livelocks, { kind: 'fact', fact: { kind: 'climbed', most } }];

@@ -91,7 +91,9 @@ export interface ActionHashes {
 interface RunRules {
   /** Present if processes offer only a sample of their stimuli, such as edits of 3 out of 300 rows. */
   readonly stimuli?: SampledStimuli;
-  /** Limits the timeouts and stimuli of a run. */
+  /**
+   * The most timeouts and stimuli, taken together, that a run may have. A run with more counts as outside the bounds.
+   */
   readonly eventsMax?: number | undefined;
   /** Whether runs take and check the faults of the model. Default: true. */
   readonly hasFaults?: boolean;
@@ -108,7 +110,9 @@ export const sizeMax = 50_000;
  */
 const directoryBytesMax = 2 ** 24;
 
-/** The work of each thing that the runs count, in estimated microseconds. */
+/**
+ * The work charged for each operation of the climb's runs, such as computing a local step, in estimated microseconds.
+ */
 const workPer = {
   localStep: 50,
   queryCall: 20,
@@ -247,8 +251,8 @@ export class CheckedRuns {
     const system = this.system;
     const stepper = this.#stepper;
     this.stepCount += 1;
-    // A run can inflate its state by putting off the end of a single fair round. So a huge state within the first fair
-    // rounds is no sign of a livelock.
+    // A run ends when its state gets too large. Within the first fair rounds, that is no sign of a livelock, because a
+    // run can pile up data just by putting off a fair action.
     const size = this.sizeOf(run);
     if (size > sizeMax)
       return (run.wait?.rounds ?? 0) < unfinishedRoundsMin ? [] : this.#giveUp(run);

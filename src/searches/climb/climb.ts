@@ -144,7 +144,8 @@ export class Climb {
     this.#options = options;
     const { only, eventsMax, isNarrow } = options;
     const properties = only === 'growth' ? {} : model.properties;
-    // Aging only serves to merge states, which single runs don't need.
+    // Turn aging off. It shifts stored times so that more states become equal, which helps a search that stores all
+    // states, but not the single runs of the climb.
     const ageless = { ...model, ...(model.clocks && { clocks: {} }), properties };
     const stimuli = new SampledStimuli(ageless);
     // The main search already computes the first local steps twice to check that the charts are pure, so the climb
@@ -354,7 +355,10 @@ export class Climb {
     return this.#isBelow(workFor[this.#options.only === 'livelocks' ? 'flat' : 'whole']);
   }
 
-  /** Whether the climb has open questions, and has done less than this much work. */
+  /**
+   * Whether the climb has done less than this much work, and its usual tasks are still needed. They aren't once a
+   * number is known to grow and nothing else is left to find, or while all work goes to one suspected livelock.
+   */
   #isBelow(work: number): boolean {
     const isAnswered = this.#options.only === 'growth' || this.hasOnlyLivelocks;
     if (this.#isFocusedOnWait || (isAnswered && this.#ceiling.growing !== undefined)) return false;

@@ -88,8 +88,8 @@ export class Climber {
     this.histories = new RecordHistories(runs);
     this.regions = new Regions(runs, this.random);
     this.starts = runs.starts();
-    // A region keeps one state for each key. Use the index as the key, so that initial states that differ only in a
-    // number are all kept.
+    // A region keeps one state for each key, and states that differ only in their numbers usually share a key. Use each
+    // initial state's index as its key instead, so that all of them are kept.
     for (const [index, run] of this.starts.entries())
       if (run?.isOutside === false) this.regions.start.add(run, index);
   }
@@ -185,8 +185,8 @@ export class Climber {
         return false;
       const idle = run.length - last.length;
       if (run.wait === undefined) return idle < patience;
-      // When retries multiply, each fair round costs more than the last. End the run, so that the caller can count its
-      // work.
+      // If messages pile up, as when retries multiply, each fair round costs more than the last. So end the run once it
+      // has set a new record of fair rounds, and let the caller check the work against its limit.
       if (records.length > height && run.wait.backlog > usual) return false;
       const idleMax = failures === 0 ? quietStepsMax : patience + 2 * gap;
       return (

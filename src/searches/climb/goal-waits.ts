@@ -27,7 +27,10 @@ export interface GoalWait {
    * run began to wait for it.
    */
   readonly automatonStates: readonly number[];
-  /** The automaton states whose path has passed an accepting state in the current fair round. */
+  /**
+   * The states that the property's automaton can be in after passing an accepting state in the current fair round. The
+   * round only counts as spent waiting for the goal once there is such a state.
+   */
   readonly accepted: readonly number[];
   /**
    * The fairness classes (groups of actions that fairness treats as one) that the current fair round still has to take.
@@ -114,7 +117,10 @@ export class RunGoal {
     return automatonStates.some((automatonState) => this.#isSure[automatonState]);
   }
 
-  /** Whether fairness lets a run stay in a state forever, and the property is then violated. */
+  /**
+   * Whether a run may stay in the state `slots` forever, because fairness demands no step from there, and doing so
+   * violates the liveness property.
+   */
   mayStayWithout(
     automatonStates: readonly number[],
     slots: Int32Array,

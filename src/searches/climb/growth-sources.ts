@@ -13,8 +13,8 @@ const stepsMax = 1000;
 interface SourceTally {
   source: GrowthSource;
   /**
-   * The run is cut into stretches wherever the number reaches a new highest value. This counts the stretches in which
-   * the stimulus or timer occurs.
+   * How many rises of the growing number this stimulus or timer precedes. The run is cut into stretches wherever the
+   * number reaches a new highest value, and each stretch in which the stimulus or timer occurs counts once.
    */
   records: number;
   count: number;

@@ -18,8 +18,8 @@ const workFor = { again: 100_000, top: 500_000 };
 /** A number is skipped if each rise takes this many steps on average, because the runs that raise it are too costly. */
 const stepsPerRecordMax = 100;
 /**
- * Added to the work already spent on the state in which a number is highest. That sum is multiplied by the length of
- * the run to the state, so among unexplored states, the one with the shortest run comes first.
+ * The climb next explores the number for which (work so far + `baseWork`) × (length of the run to its highest value) is
+ * lowest. Without this term, all unexplored numbers would tie at 0. With it, the shortest run wins.
  */
 const baseWork = 1000;
 /**

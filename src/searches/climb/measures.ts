@@ -25,7 +25,10 @@ export interface Measure {
    * such index, its *slot*.
    */
   readonly slot: number;
-  /** A hash of the measure, which is the same for all processes of a role. */
+  /**
+   * A hash that identifies the measure by its name `what`, and by whether it is a length. It is the same for all
+   * processes of a role.
+   */
   readonly hash: number;
 }
 
@@ -61,7 +64,7 @@ interface DataPath {
   readonly words: Words;
 }
 
-/** A text without its digits, and the numbers in it. */
+/** A text split into its letters and its numbers, so that the climb can measure the 12 in an id such as `job-12`. */
 interface TextParts {
   readonly letters: string;
   readonly numbers: readonly number[];
@@ -93,7 +96,10 @@ const emptyMeasurement: Measurement = { values: new Map(), kind: 0, size: 0, tim
  * Cost: one look at each value of a new local state.
  */
 export class Measures {
-  /** The number of values read so far, which counts as work. */
+  /**
+   * How many values in contexts and messages have been read so far to find numbers and lengths. This counts toward the
+   * climb's work.
+   */
   visited = 0;
   readonly #stateSlots: StateSlots;
   readonly #hasClocks: boolean;
@@ -279,7 +285,10 @@ export class Measures {
   }
 }
 
-/** Tells the few words that a field can have, such as `paid` and `refunded`, from ids that are made of letters. */
+/**
+ * Collects the texts that one field has held, to tell whether they are a few fixed words, such as `paid` and
+ * `refunded`, or ids, of which there are ever more.
+ */
 export class Words {
   readonly #indices = new Map<string, number>();
 

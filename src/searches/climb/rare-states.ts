@@ -40,7 +40,10 @@ export class RareStates {
   readonly #faultWeight: number;
   readonly #wholes = new Region(sampling);
   readonly #pairs = new Region(sampling);
-  /** For each process, a hash of its role. Processes of one role are interchangeable in a combination. */
+  /**
+   * For each process, a hash of its role. When the climb counts how rare a combination of local states is, it doesn't
+   * tell the processes of one role apart.
+   */
   readonly #roles: readonly number[];
   readonly #hashes = new Map<Measurement, number>();
   #runCount = 0;

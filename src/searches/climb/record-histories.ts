@@ -50,7 +50,10 @@ export class RecordHistory {
    * twice as many as the previous rise took.
    */
   isSlow = false;
-  /** The count and the work of the runs that have injected faults after one of the runs in this history. */
+  /**
+   * How many runs have tried faults from a state in which this number had reached a new highest value, and their total
+   * work.
+   */
   readonly faultRuns = { count: 0, work: 0 };
   /** The strategy that has raised the number most often per unit of work. */
   best: { readonly strategy: RunStrategy; readonly rate: number } | undefined;
@@ -64,7 +67,10 @@ export class RecordHistory {
     return this.records.at(-1)!;
   }
 
-  /** Whether the number has risen more often than the counts and indices of most finite models. */
+  /**
+   * Whether the number has reached a new highest value at least `highRecordsMin` times. The counts and indices of most
+   * finite models stop rising before that.
+   */
   get isHigh(): boolean {
     return this.records.length >= highRecordsMin;
   }
@@ -94,7 +100,8 @@ export class RecordHistory {
       this.failures = 0;
       return;
     }
-    // A small state has cheap steps, and a short run makes a short counterexample.
+    // Among runs that reach the same highest value, keep the one with the smaller state, whose steps are cheaper. In a
+    // tie, keep the shorter run, which makes a shorter counterexample.
     if (
       value === top.value &&
       (runs.sizeOf(run) - runs.sizeOf(top.run) || run.length - top.run.length) < 0
@@ -175,7 +182,7 @@ export class RecordHistories {
     const before = run.falls.get(measure) ?? 0;
     const falls = hasFallen ? before + 1 : 0;
     if (falls !== before) run.falls = new Map(run.falls).set(measure, falls);
-    // A single fall is usually a reset, and not a countdown.
+    // Track a number as a countdown only once it has fallen twice in a row. A single fall is usually a reset.
     if (falls > 1) this.#offer(run, measure, 'down');
   }
 

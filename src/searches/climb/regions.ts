@@ -25,7 +25,7 @@ interface Cell {
  * least visited.
  */
 interface Sampling {
-  /** The number of candidates to compare, at most `drawsMax`. */
+  /** How many groups of similar states `Region.draw` draws, to pick the least visited of them. At most `drawsMax`. */
   readonly count: number;
   /**
    * With 1, all groups of similar states are equally likely candidates. A higher value prefers the groups that were
@@ -116,7 +116,10 @@ export class Region {
  */
 const depthMin = 10;
 
-/** A threshold that takes more steps to reach gets more work, but only up to this many steps. */
+/**
+ * The more steps it takes to reach a threshold, the more work the climb spends on the states after it. For this
+ * purpose, a distance counts as at most this many steps.
+ */
 const weightedDepthMax = 50;
 /** The region of a threshold also gets a state that lies fewer than this many steps before the threshold. */
 const stepsBackMax = 8;
@@ -158,7 +161,10 @@ export class Regions {
     );
   }
 
-  /** A random region. Half of the time, the result is the region before any threshold. */
+  /**
+   * Picks a region at random. Half of the time, it is the one with the states before any threshold, and otherwise one
+   * with the states after a threshold.
+   */
   any(): Region {
     const regions = this.behindThresholds;
     return regions[Math.floor(this.#random.fraction() * 2 * regions.length)] ?? this.start;
@@ -205,8 +211,8 @@ export class Regions {
       if (run.length < (region.approach?.length ?? Infinity)) region.approach = run;
       const after = region.depth < depthMin ? undefined : runs.extend(run, step);
       if (after === undefined || after.isOutside) continue;
-      // Expand the state now, so that its stimuli are cached. A later run might cache it with most stimuli left out,
-      // but `probe` needs them.
+      // Expand the first state after the threshold now, so that its stimuli are cached. If a run that wants only one
+      // stimulus got there first, the cache would lack the others, which `probe` needs to look for bugs from there.
       if (region.entry === undefined) {
         region.entry = after;
         runs.stepsFrom(after);

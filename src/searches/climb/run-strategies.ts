@@ -116,7 +116,8 @@ export class RunStrategies {
   wandering(faultWeight = 1): RunStrategy {
     const chance = wanderingFaultChances[this.#random.next() % wanderingFaultChances.length]!;
     const strategy = this.random(faultWeight * chance);
-    // A bug often needs a fault in exactly this rare state, and the repair right after the fault.
+    // Sometimes begin the run with a fault or a repair, because a bug often needs one in exactly the rare state from
+    // which the run starts.
     strategy.isFaultDue = this.#random.fraction() < suddenFaultChance.first * faultWeight;
     return strategy;
   }

@@ -41,8 +41,8 @@ export class SampledStimuli {
   readonly #random = new Random(0);
   readonly #wholeLengths = new Set<number>();
   /**
-   * How many stimuli may still be offered in full lists instead of samples. Each sample adds to this credit: see
-   * `wholeLists`.
+   * A state with many stimuli usually offers only a sample of them. It may offer all if their number is at most this
+   * credit, which then falls by that number. Each sample adds to the credit: see `wholeLists`.
    */
   #credit = 0;
 
@@ -58,8 +58,10 @@ export class SampledStimuli {
   }
 
   /**
-   * @param lengths - For each type, how many stimuli the process has offered in its states. A fixed set of commands has
-   * few such counts.
+   * Makes the function that picks which stimuli a process offers in its next new local state.
+   *
+   * @param lengths - For each type of stimulus, the different numbers of such stimuli that the process's states have
+   *   had. A type is only sampled if there are many, as for a growing list, and unlike for a fixed set of commands.
    */
   #nextSample(lengths: Map<string, Set<number>>): StimulusSample {
     const { focus } = this;

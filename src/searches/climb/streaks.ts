@@ -38,8 +38,8 @@ const shortCountMax = 2 * firstCount;
 /** The work of a streak that began after a fault counts this many times, so undisturbed streaks grow first. */
 const disturbedCost = 2;
 /**
- * Looking for further stimuli to repeat gets one unit of work for this many units spent on the streak that is next in
- * line.
+ * How work is divided between extending a streak and looking for other stimuli to repeat. The looking goes first
+ * whenever the streak that is next in line has had more than this many times the work of all looking so far.
  */
 const streakWorkPerLookWork = 20;
 /** The work charged for each search for further stimuli to repeat, on top of the work of its steps. */
@@ -96,7 +96,8 @@ export class Streaks {
     if (streak.count === firstCount && streak.delivers === 'if many' && runs.inFlight(last) > 0)
       for (const delivers of ['always', 'last'] as const)
         this.#all.push(this.#newStreak(streak.start, streak.strategy.stimulus!, delivers));
-    // A search through the ticks of a long timeout may cost far more than building the streak did.
+    // Skip the search for bugs from the end of a growing streak if such searches have taken too much of its work. Going
+    // through the ticks of a long timeout may cost far more than building the streak did.
     const isCostly = !streak.isOver && streak.searchWork > searchShareMax * streak.work;
     if (streak.count <= shortCountMax || isCostly) return;
     let work = yield* probe(climber, this.#waits, last);

@@ -48,7 +48,7 @@ export interface ClusterOptions extends Omit<AsyncCheckOptions, 'symbolic'> {
   readonly sampledStates?: number;
 }
 
-/** Ends a search that was interrupted. */
+/** Thrown to leave a distributed search that was interrupted. `ClusterRun.run` catches it and returns normally. */
 class Interrupted extends Error {}
 
 /** One process's share of a search that is distributed over several processes. */
@@ -73,8 +73,8 @@ export class ClusterRun {
   }
 
   /**
-   * Runs the distributed search. It is repeated for as long as a chart or a property turns out to distinguish local
-   * states that were merged.
+   * Runs the distributed search. The search merges local states with equal data, such as objects with keys in another
+   * order. It is repeated for as long as a chart or a property turns out to tell merged states apart.
    */
   async run(): Promise<void> {
     try {

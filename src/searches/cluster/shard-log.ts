@@ -186,7 +186,10 @@ export interface HeldBack {
  */
 export const heldBackFrom = memoize((_: ShardLink): HeldBack => ({}));
 
-/** The inputs that the result of a search depends on, by name. */
+/**
+ * Hashes of the spec and the options that the result of a distributed search depends on, by name. The processes compare
+ * them to make sure that all run the same check.
+ */
 export type Inputs = Readonly<Record<string, string>>;
 
 /** An error that the spec throws, and the state in which it does. */
@@ -255,7 +258,10 @@ export interface ShardLink {
   readonly nextFrame: () => Frame | undefined;
   /** The maximum number of integers in one batch of states, if the connection has a limit. */
   readonly frameLengthMax?: number;
-  /** Waits until something may have arrived since the last call. It can reject to stop the search. */
+  /**
+   * Waits until a log entry or a batch of states may have arrived since the last call. Rejecting the promise stops the
+   * search.
+   */
   readonly arrival: () => Promise<void>;
 }
 
@@ -311,8 +317,8 @@ export type NoteBody =
   /** Announces the predecessor of a state on the path to a finding, so that all processes can build the trace. */
   | { readonly kind: 'parent'; readonly finding: number; readonly state: StateFound }
   /**
-   * Names the roles and monitors that behave differently in local states that were merged. If there are any, the search
-   * is repeated.
+   * Names the roles and monitors whose local states were merged because they have equal data, but turned out to behave
+   * differently. If there are any, the search is repeated without merging their states.
    */
   | { readonly kind: 'separated'; readonly names: readonly string[] };
 
@@ -323,7 +329,7 @@ export interface LevelResult {
   readonly kind: 'stored';
   readonly level: number;
   readonly tally: ShardTally;
-  /** The memory for all states of the shard. */
+  /** The bytes that the shard uses for all its states and for its compiled system. */
   readonly bytes: number;
   readonly found: readonly StateFound[];
   /**

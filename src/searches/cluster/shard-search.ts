@@ -46,7 +46,9 @@ export interface ShardSearchOptions {
   readonly link: ShardLink;
   /** How often the search has been restarted over the same connection. */
   readonly round: number;
-  /** The inputs that the result depends on, by name. They must be the same for all processes. */
+  /**
+   * Hashes of the spec and the options that the result depends on, by name. They must be the same for all processes.
+   */
   readonly about: Inputs;
   readonly checks: readonly Check[];
   readonly limits: Limits;
@@ -57,11 +59,11 @@ export interface ShardSearchOptions {
   /** Whether the process is running out of memory for other things than stored states, such as the JavaScript heap. */
   readonly isShortOfMemory?: (() => boolean) | undefined;
   /**
-   * Called at the end of the search. Names the roles and monitors that behave differently in local states that this
-   * process has merged.
+   * Called at the end of the search, which has merged local states with equal data, such as objects with keys in
+   * another order. Names the roles and monitors for which this process finds that merged states behave differently.
    */
   readonly compare: () => readonly string[];
-  /** Called regularly. It can reject to stop the search. */
+  /** Called regularly during the search. Rejecting the promise stops the search. */
   readonly pause: () => Promise<void>;
   /**
    * The number of states that every process of the cluster explores on its own, to decide how to divide the states.
@@ -90,8 +92,8 @@ export class ShardSearch {
   /** The error that ended the search, and the path to the state in which it occurred. */
   failure: (PathFound & { readonly error: FaultlineError }) | undefined;
   /**
-   * The roles and monitors that behave differently in local states that were merged. If there are any, the search has
-   * to be repeated.
+   * The roles and monitors whose local states were merged because they have equal data, but turned out to behave
+   * differently. If there are any, the search has to be repeated without merging their states.
    */
   separated: readonly string[] = [];
   /** Whether states at the maximum depth were not expanded. */

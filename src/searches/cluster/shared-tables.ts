@@ -67,8 +67,8 @@ export class SharedTables {
   }
 
   /**
-   * A hash of the tables at the version `position`, which counts the calls of {@link compute}. Equal tables have equal
-   * hashes.
+   * A hash of the tables of local states and steps as they were after `position` calls of {@link compute}. Processes
+   * compare these hashes to verify that their tables are equal.
    */
   digestAt(position: number): number {
     return this.#digests[position]!;
@@ -129,7 +129,7 @@ export class SharedTables {
     }
   }
 
-  /** Remembers that a state can't be expanded yet. */
+  /** Remembers that a state can't be expanded until the `missing` local step or other table entry is computed. */
   wait(state: number, missing: Missing): void {
     const key = `${missing.kind} ${missing.of} ${missing.value}`;
     const known = this.#waiting.get(key);

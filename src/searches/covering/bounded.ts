@@ -183,7 +183,8 @@ export class BoundedSearch implements SlicedSearch {
     const others = names.filter((name) => !goals.includes(name));
     const cut = yield* this.#searched({ max, beyond: 'cut off' }, others);
     if (cut === undefined) return undefined;
-    // These violations count even if there is no time for the search that loses surplus copies.
+    // Record the violations from the search that cuts off states with too many copies of a message right away. The next
+    // search, which loses the surplus copies instead, may run out of time.
     for (const result of cut)
       if (result.verdict === 'violated') this.#results.set(result.name, result);
     if (this.#hasStamps) return [];
@@ -222,7 +223,8 @@ export class BoundedSearch implements SlicedSearch {
     this.#search = search;
     const { work: workBefore, localSteps: stepsBefore } = this;
     for (let slices = 0; search.advance();) {
-      // A pause within a slice depends on the clock, so it must not count as work.
+      // If `isPauseDue` has cut a slice short, don't charge for it yet. Such pauses depend on the computer's clock, and
+      // the counted work must be the same each time.
       if (search.isInSlice) {
         if (this.#options.isPauseDue?.() === true) yield;
         continue;

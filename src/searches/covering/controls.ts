@@ -173,7 +173,8 @@ export class Controls {
     let { sent } = move;
     if (own === value && effects.length === 0) return { action, taken, sent, to: from };
     const slots = from.slots.slice();
-    // The control state may be older than some fifo channels. Add them as empty.
+    // A fifo channel only gets its entry in the state array when it is first needed, so an older control state may lack
+    // some. Add these channels as empty.
     while (slots.length < tables.slotCount) slots.push(0);
     slots[owner] = own;
     let hash = from.hash ^ tables.hashChange(owner, value, own);

@@ -187,8 +187,8 @@ export class CoveringRun {
     const open = safetyOf(model).filter(([name]) => !this.unsuited.has(name));
     const constraint = constraintOf(model);
     const checker = new Checker(open.map((entry) => checkOf(system, entry, judges)));
-    // While times age, a step invariant has to see each step in real time, but control states only have times that were
-    // shifted into the past.
+    // With aging, each tick shifts the stored times into the past. A step invariant has to see a step without that
+    // shift, but control states only have the shifted times. So this search can't decide properties of steps.
     for (const { index } of system.stateSlots.aging === undefined ? [] : [...checker.open.step]) {
       this.unsuited.set(open[index]![0], 'is about steps, between which times age');
       checker.close(index);
@@ -291,7 +291,8 @@ export class CoveringRun {
       try {
         if (!finds(words, 0, words, 0)) continue;
       } catch (error) {
-        // The plain search reports the error if the protocol has such a step.
+        // The property throws on a step that changes nothing, which the protocol may never take. Don't report the error
+        // here: the plain search does if the protocol has such a step.
         if (!(error instanceof FaultlineError)) throw error;
       }
       this.unsuited.set(names[index]!, 'rejects a step that changes only messages in flight');

@@ -127,7 +127,7 @@ export class CoveringSearch {
    * the search.
    */
   comparisons = 0;
-  /** An estimate of the memory for the states. */
+  /** The estimated bytes of the states that the covering search has stored. */
   bytes = 0;
   /**
    * Whether a loop has added messages. Unless equal messages count as one, the protocol then has infinitely many
@@ -154,7 +154,10 @@ export class CoveringSearch {
   #nextLevel: CoveringState[] = [];
   /** For the id of each message that has been in flight, the index of its receiver. */
   readonly #receivers: number[] = [];
-  /** The messages that the present expansion has found obsolete. */
+  /**
+   * The messages that were dropped as obsolete while the current state was expanded, each with the control state in
+   * which it was dropped.
+   */
   readonly #dropped: { readonly control: Control; readonly message: number }[] = [];
 
   constructor(task: CoveringTask) {

@@ -2,7 +2,10 @@ import { longer } from '../../engine/explore/transition-system.ts';
 
 /** The node of a decision diagram that stands for the empty set. */
 export const none = 0;
-/** The terminal node of a decision diagram: the set that holds only the empty tuple. All paths end here. */
+/**
+ * The terminal node of a decision diagram, at which all paths end. As a set, it has one member: the empty list of
+ * values, since no variable is left.
+ */
 export const unit = 1;
 
 /** Thrown when the diagrams would need more memory than they may have. */
@@ -37,7 +40,7 @@ const lookupsPerWideNode = 64;
 /** The array of edges grows by this factor when it is full. It is the largest array, so doubling would waste memory. */
 const edgesGrowth = 1.5;
 
-/** The bytes of a node without its edges: four integers, and the number of tuples in its set. */
+/** The bytes of a diagram node without its edges: four integers, and the size of the set that it stands for. */
 const nodeBytes = 24;
 
 /**
@@ -60,7 +63,10 @@ export class Diagrams {
   collections = 0;
   /** The bytes that the diagrams may use. The search lowers this limit when its other parts need more memory. */
   bytesMax: number;
-  /** For each node, how many tuples its set has. Numbers beyond 2^53 are rounded. */
+  /**
+   * For each diagram node, the number of members, such as states, in the set that it stands for. Numbers beyond 2^53
+   * are rounded.
+   */
   #sizes = new Float64Array(256);
   /**
    * Four integers for each node, in one cache line: the start and end of its edges, its hash, and 1 if
@@ -231,7 +237,10 @@ export class Diagrams {
     if (this.bytes + moreBytes > this.bytesMax) throw new DiagramsFull();
   }
 
-  /** Reserves keys for the cached results of an operation, and returns the first. */
+  /**
+   * Reserves `count` consecutive keys, and returns the first. A key identifies an operation, such as union, in the
+   * cache that all operations on diagrams share.
+   */
   newKeys(count = 1): number {
     this.#nextKey += count;
     return this.#nextKey - count;
@@ -340,7 +349,7 @@ export class Diagrams {
     return this.store(unionKey, one, other, result);
   }
 
-  /** The tuples of one set that aren't in the other. */
+  /** The set difference: the members of `one`, such as states, that aren't in `other`. */
   minus(one: number, other: number): number {
     if (one === none || one === other) return none;
     if (other === none) return one;
@@ -350,7 +359,7 @@ export class Diagrams {
     return this.store(minusKey, one, other, rest);
   }
 
-  /** The tuples that are in both sets. It is faster if the first is the smaller one. */
+  /** The members, such as states, that are in both sets. It is faster if the first set is the smaller one. */
   intersection(one: number, other: number): number {
     if (one === none || one === other) return one;
     if (other === none) return none;
@@ -399,7 +408,10 @@ export class Diagrams {
     return none;
   }
 
-  /** The values that the tuples of a set have at an index, as a set of tuples of length 1. */
+  /**
+   * The values that the variable at `index` has in the members of the set `node`, as a diagram with a single variable.
+   * For {[1, 5], [2, 7]} and the index 1, that is {[5], [7]}.
+   */
   valuesAt(node: number, index: number): number {
     let values = this.cached(valuesKey, node, index);
     if (values >= 0) return values;
@@ -417,7 +429,7 @@ export class Diagrams {
     return this.store(valuesKey, node, index, values);
   }
 
-  /** Makes the set that contains only this tuple. */
+  /** Makes the set whose only member is `tuple`, a list with one value for each diagram variable, such as a state. */
   single(tuple: readonly number[]): number {
     return tuple.reduceRight((child, value) => {
       const base = this.#top;
@@ -426,12 +438,15 @@ export class Diagrams {
     }, unit);
   }
 
-  /** Whether a set contains a tuple. */
+  /** Whether a set contains `tuple`, a list with one value for each diagram variable, such as a state. */
   has(set: number, tuple: readonly number[]): boolean {
     return tuple.reduce((node, value) => this.child(node, value), set) === unit;
   }
 
-  /** The lexicographically smallest tuple of a set. The set must not be empty. */
+  /**
+   * The lexicographically smallest member of a set, as a list with one value for each diagram variable. The set must
+   * not be empty.
+   */
   first(set: number): number[] {
     const tuple = [];
     for (let node = set; node !== unit; node = this.edges[this.start(node) + 1]!) {
@@ -440,12 +455,12 @@ export class Diagrams {
     return tuple;
   }
 
-  /** The number of tuples in a set, rounded beyond 2^53. */
+  /** The number of members of a set, such as states, rounded beyond 2^53. */
   size(set: number): number {
     return this.#sizes[set]!;
   }
 
-  /** The exact number of tuples in a set. */
+  /** The exact number of members of a set, such as states. */
   count(set: number): bigint {
     const counts = new Map<number, bigint>();
     const countOf = (node: number): bigint => {

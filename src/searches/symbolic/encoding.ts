@@ -392,7 +392,8 @@ export class Encoding {
 
   #onBag(bag: Variable | undefined, apply: Operator): Alternatives {
     if (bag !== undefined) return [[new VariableOperator(this.costs, bag, apply)]];
-    // This sender has no variable for its messages to this receiver. That is fine as long as the step adds no message.
+    // No diagram variable holds the messages from this sender to this receiver. That is fine as long as the step adds
+    // no such message.
     const result = apply(0);
     if (result > 0) throw new EncodingMismatch(true);
     return result === 0 ? [[]] : [];

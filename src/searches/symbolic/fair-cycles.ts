@@ -135,7 +135,8 @@ export class FairCycles {
       if (closures.isPauseDue()) yield;
     }
     let left = product.pairs(() => plain.at(quiet, 0));
-    // While the behavior stutters, the automaton keeps reading the same state, and must accept infinitely often.
+    // A behavior that stays in one system state forever makes the property's automaton read that state again and again.
+    // It only violates the property if the automaton then passes an accepting state infinitely often.
     const before = (target: number) =>
       product.where(left, (states, location) =>
         diagrams.intersection(product.entering(location, target), states),

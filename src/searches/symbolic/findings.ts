@@ -53,7 +53,8 @@ export class Findings {
     const { error } = space;
     if (error === undefined) return;
     const failed = diagrams.union(space.failed, space.withChartErrors());
-    // If no reached state has the error, it comes from a repair beyond the constraint, and has no trace.
+    // If no reached state has the error, it was thrown while the test for deadlocks tried a repair, such as a restart,
+    // outside the constraint. No trace leads there.
     if (failed === none) throw error;
     const path = yield* this.paths.to(failed);
     const end = diagrams.single(encoding.stateOf(path.at(-1)!));

@@ -109,7 +109,7 @@ export class Learner {
 
   /**
    * The ids of the in-flight messages that a process can receive from the channels in a diagram node and its
-   * descendants, as a set of tuples of length 1.
+   * descendants. The result is a diagram with a single variable, whose values are these ids.
    */
   #itemsTo(process: number, node: number, level: number): number {
     if (level > this.#lastChannels[process]!) return none;

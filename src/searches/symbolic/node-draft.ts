@@ -5,8 +5,9 @@ import { none, type Diagrams } from './diagrams.ts';
 const fewValuesMax = 24;
 
 /**
- * Builds a node of a decision diagram from edges that arrive in any order. It also queues each edge whose child set has
- * gained tuples, so that the caller can process that edge again. After {@link finish}, it can build the next node.
+ * Builds a node of a decision diagram from edges that arrive in any order. Each edge leads to a set. Whenever that set
+ * grows, the edge is queued, so that the caller can process it again. After {@link finish}, the draft can build the
+ * next node.
  */
 export class NodeDraft {
   readonly #diagrams: Diagrams;
@@ -24,7 +25,10 @@ export class NodeDraft {
     this.#diagrams = diagrams;
   }
 
-  /** Adds the tuples of the set `child` to the set to which the edge for `value` leads. */
+  /**
+   * Adds an edge for `value` to the diagram node that is being built, leading to the set `child`. If that edge exists,
+   * it now leads to the union of its set and `child`.
+   */
   add(value: number, child: number): void {
     if (child === none) return;
     if (value >= this.#children.length) {
@@ -52,7 +56,10 @@ export class NodeDraft {
     return Array.from(this.#values.subarray(0, this.#count), (value) => this.child(value));
   }
 
-  /** Dequeues the value of the next edge whose child set has gained tuples. Returns -1 if there is none. */
+  /**
+   * Dequeues the next edge of the unfinished diagram node whose child set has grown, and returns the edge's value.
+   * Returns -1 if there is none.
+   */
   nextGrown(): number {
     if (this.#head === this.#tail) return -1;
     const value = this.#queue[this.#head++]!;

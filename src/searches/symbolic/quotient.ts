@@ -18,7 +18,7 @@ export interface Reading {
  * diagram variable that the property reads. A single read is a sum with one term.
  */
 export interface Sum {
-  /** The key under which operations with this sum cache their results. */
+  /** The key under which the diagrams' cache stores the results of filtering a set by this sum (`Quotient.alike`). */
   readonly key: number;
   readonly terms: readonly (((pair: number) => number) | undefined)[];
 }
@@ -31,8 +31,9 @@ class Classes {
   readonly level: number;
   readonly draft: NodeDraft;
   /**
-   * The pairs seen so far of the variable's class before a step and its class after that step. The tuples of a
-   * `Quotient` hold indices into this list.
+   * The changes of this diagram variable seen so far, each as the class of its value before a step and after it. A
+   * class is a group of values that the property can't tell apart. The diagrams that a `Quotient` builds hold indices
+   * into this list.
    */
   readonly pairs: (readonly [number, number])[] = [];
   readonly #readings: readonly Reading[];
@@ -74,7 +75,7 @@ export class Quotient {
   readonly #manager: DiagramManager;
   /**
    * For each diagram variable that the property reads, from the top, the groups of values that look the same to the
-   * property. A reduced tuple has one entry for each of these variables.
+   * property. A state that is reduced to what the property reads has one entry for each of these variables.
    */
   readonly #read: readonly Classes[];
   /**
@@ -136,9 +137,10 @@ export class Quotient {
   }
 
   /**
-   * Reduces the steps from the tuples of a diagram node to what the property can see of them.
+   * Takes the steps that start in the states of `node`, and returns a diagram of what the property reads before and
+   * after each step. Steps that change nothing are left out.
    *
-   * @param hasChanged - 1 if the step has changed a variable above this node, and otherwise 0.
+   * @param hasChanged - 1 if the step has already changed a diagram variable above `node`, and otherwise 0.
    */
   #of(node: number, level: number, steps: Relation, hasChanged: number): number {
     const { diagrams, relations } = this.#manager;
@@ -160,14 +162,16 @@ export class Quotient {
   }
 
   /**
-   * The inverse of {@link of}: the states of `set` whose reduced tuple is in `part`. Given the relation `steps`, the
-   * states that have a step whose reduced tuple is in `part`.
+   * The inverse of {@link of}, which reduces states to what the property reads. Returns the states of `set` whose
+   * reduced form is in the set `part`. Given the relation `steps`, it returns the states that have a step whose reduced
+   * form is in `part`.
    */
   lift(set: number, steps: Relation | undefined, part: number): number {
     const { diagrams, relations } = this.#manager;
     const lifted = (node: number, level: number, relation: Relation, wanted: number): number => {
-      // `wanted` packs two values into one cache operand: twice the current node of `part`, plus 1 if the step has
-      // changed a variable further up.
+      // The cache has room for only two operands, so `wanted` holds two values. Its lowest bit tells whether the step
+      // has changed a diagram variable above `node`. The other bits are the node of `part` that the remaining variables
+      // must match.
       const below = wanted >> 1;
       const hasChanged = wanted & 1;
       if (below === none || (relation === relations.identity && hasChanged === 0)) return none;
@@ -191,8 +195,8 @@ export class Quotient {
   }
 
   /**
-   * Finds a real state in `set` that {@link of} reduces to `tuple`. Returns that state and the state after its step.
-   * The two are equal if `steps` is undefined.
+   * Finds a real state in `set` for `tuple`, which lists only what the property reads of a state or step (see
+   * {@link of}). Returns that state and the state after its step. The two are equal if `steps` is undefined.
    */
   memberOf(
     set: number,
@@ -234,8 +238,9 @@ export class Quotient {
   }
 
   /**
-   * Which groups of values the diagram variable at `level` has in a set of reduced tuples, before (`side` 0) or after
-   * (1) the step. Each group is given by one of its values. Empty if the property doesn't read the variable.
+   * The values that the diagram variable at `level` has before (`side` 0) or after (1) the steps in `part`, a set that
+   * is reduced to what the property reads. Values that look the same to the property are listed once. Empty if the
+   * property doesn't read the variable.
    */
   classesIn(part: number, level: number, side: 0 | 1): ReadonlySet<number> {
     const { diagrams } = this.#manager;
@@ -256,8 +261,9 @@ export class Quotient {
   }
 
   /**
-   * Makes the `Sum` that adds up reads of different diagram variables, as `view.count` does. Each read must give the
-   * same result for all values that this quotient merges.
+   * Makes a `Sum`: a number that adds up what a property reads from several diagram variables, as `view.count` adds 1
+   * for each committed participant. It is read before (`side` 0) or after (1) the step. Each of the `readings` must
+   * give the same result for all values that this `Quotient` treats as equal.
    */
   sumOf(readings: readonly Reading[], side: 0 | 1): Sum {
     const terms: Sum['terms'][number][] = [];
@@ -269,7 +275,10 @@ export class Quotient {
     return { key: this.#manager.diagrams.newKeys(), terms };
   }
 
-  /** The tuples in `part` for which `sum` has the same value as for `tuple`. */
+  /**
+   * Filters `part`, a set of states or steps that are reduced to what the property reads. Keeps those in which `sum`,
+   * such as the number of committed participants, has the same value as in the member `tuple`.
+   */
   alike(part: number, sum: Sum, tuple: readonly number[]): number {
     const total = sum.terms.reduce((all, term, index) => all + term!(tuple[index]!), 0);
     return this.#withSum(part, 0, sum, total);

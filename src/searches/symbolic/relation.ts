@@ -39,8 +39,8 @@ export class Relation {
    */
   readonly owned: (Branch[] | undefined)[] = [];
   /**
-   * For each update, the relation that applies it to the variable above and then continues with this relation. Through
-   * this cache, moves with the same updates share their relations.
+   * A cache of the relations that extend this one upward by one diagram variable, by their update to that variable
+   * (undefined if they leave it alone). Through this cache, moves with the same updates share their relations.
    */
   readonly longer = new Map<VariableOperator | undefined, Relation>();
 

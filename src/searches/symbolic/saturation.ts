@@ -23,8 +23,8 @@ class Frame {
   node = none;
   task: Relation;
   /**
-   * How many edges of `node` have been started. Once all are done, the edges of the result `draft` whose sets have
-   * gained tuples are processed.
+   * How many edges of the input diagram node `node` this stack frame has started to process. Once all are done, it
+   * processes each edge of the result `draft` whose child set has grown.
    */
   edgeCount = 0;
   /**
@@ -183,7 +183,7 @@ export class Saturation {
     return frames.flatMap(({ node, child, draft }) => [node, child, ...draft.children]);
   }
 
-  /** A lower bound on the number of states in the result. */
+  /** A lower bound on the number of reachable states, from the parts of the diagram that have been built so far. */
   get foundMin(): number {
     const sizeOf = ({ draft }: Frame) =>
       draft.children.reduce((sum, child) => sum + this.#diagrams.size(child), 0);
@@ -207,8 +207,8 @@ export class Saturation {
 
   /**
    * Advances a stack frame to its next diagram edge, and returns false if none is left. The frame first applies the
-   * relation `task` to each edge of its input node. Then it applies the steps that begin at its own variable to each
-   * edge of the result whose set has gained tuples.
+   * transition relation `task` to each edge of its input node. Then it applies the steps that begin at its own variable
+   * to each edge of the result whose child set has grown.
    */
   #nextEdge(frame: Frame): boolean {
     const { edges } = this.#diagrams;

@@ -10,7 +10,7 @@ import type { CycleRule, FairCycles } from './fair-cycles.ts';
 import type { SetProduct, Visit } from './set-product.ts';
 import { disagreement, type ShortestPaths } from './shortest-path.ts';
 
-/** What the search for a lasso works with. */
+/** The inputs of the symbolic search for a lasso that violates a liveness property. */
 export interface SetLassoQuestion {
   readonly property: CompiledLiveness;
   readonly product: SetProduct;
@@ -59,7 +59,8 @@ function* componentAfter(
   for (;;) {
     const after = space.keep(yield* product.reachable(left, rule.moves, pair));
     const component = space.keep(yield* product.reaching(after, rule.moves, pair));
-    // Every state in `leading` can reach a fair cycle, so a component without successors must be fair.
+    // Every state in `leading` can reach a fair cycle. So a strongly connected component that no step leaves must
+    // contain one.
     if (component === after) return component;
     const fairPart = yield* fair.cycles(product, component, rule);
     if (fairPart === component) return component;

@@ -41,8 +41,9 @@ interface Run {
   /** What the predicate has read from the state in this call, in order. Its result depends only on these values. */
   readonly path: Sum[];
   /**
-   * The states, reduced to what the predicate can see, that agree with `tuple` on the first `agreedCount` reads in
-   * `path`. The others have moved to `splitOff`.
+   * The states that would so far give the predicate the same values as the state on which it is called: they agree on
+   * the first `agreedCount` reads in `path`. They are reduced to what the predicate can see. States that differ in one
+   * of these reads have moved to `splitOff`.
    */
   part: number;
   agreedCount: number;
@@ -59,13 +60,16 @@ interface Tested {
   readonly level: number;
   readonly side: 0 | 1;
   /**
-   * If set, the callback sees the process with this value of its diagram variable, instead of its value in the state on
-   * which the predicate was called.
+   * If set, the callback of `view.count` sees the process with this value of its diagram variable, instead of its value
+   * in the state on which the predicate was called.
    */
   readonly substitute: number | undefined;
-  /** What the callback has read about this process. */
+  /** What the callback of `view.count` has read about the process that it is testing. */
   readonly asked: Reading[];
-  /** Whether the callback was aborted, because it was about to see a combination of values that may be unreachable. */
+  /**
+   * Whether the callback of `view.count` was aborted, because it was about to see a combination of values that may be
+   * unreachable.
+   */
   isAbandoned: boolean;
 }
 
@@ -110,7 +114,10 @@ export class SetPredicate {
   #known = nothingKnown();
   #collections = 0;
 
-  /** @param code - The user's function that `examine` calls. */
+  /**
+   * @param code - The user's function that `examine` calls. Its source text tells whether it may write to outer
+   *   variables, in which case `view.count` has to test the processes one by one.
+   */
   constructor(manager: DiagramManager, examine: Examine, code: unknown) {
     this.#countsAtOnce = !mayDefineWriter(code);
     this.#manager = manager;
@@ -157,8 +164,8 @@ export class SetPredicate {
   }
 
   /**
-   * Declares what the same user function has read in another search, so that `#quotient`, the set reduced to these
-   * reads, is rebuilt less often.
+   * Announces what the user's predicate is likely to read, because it has read that in another search. Otherwise,
+   * `#quotient`, which reduces states to what the predicate reads, has to be rebuilt as these reads turn up.
    */
   expect(questions: ReadonlyMap<string, SlotQuestion>): void {
     for (const [key, question] of questions) this.#readingsOf(key, question);
@@ -290,7 +297,8 @@ export class SetPredicate {
    */
   #count(run: Run, { side, slots, passes, test: code }: Counting): number | undefined {
     if (!this.#countsAtOnce || run.tested !== undefined || this.#isTooCoarse) return undefined;
-    // A callback that writes to outer variables could affect the result in other ways than through the count.
+    // If the callback of `view.count` writes to outer variables, the predicate may depend on more than the count. The
+    // count then can't be treated as a single read.
     if (mayWriteOutside(code)) return undefined;
     const processes = slots.map((slot) => this.#manager.encoding.variableOf(slot));
     const test = (process: Variable, substitute?: number) =>
@@ -304,8 +312,8 @@ export class SetPredicate {
         const classes = this.#classesOf(run, { level, side });
         const { part } = run;
         for (const value of classes) {
-          // The callback may have read more while it ran on another value, which narrows the set of states. This value
-          // may no longer occur in them.
+          // The callback of `view.count` may have read more of the state while it ran on another value of this process.
+          // That narrows the set of states under test, so this value may no longer occur in them.
           const occurs = run.part === part || this.#classesOf(run, { level, side }).has(value);
           if (occurs) results.set(value, test(process, value));
         }
@@ -315,7 +323,8 @@ export class SetPredicate {
       return total;
     } catch (error) {
       if (endsRun(error)) throw error;
-      // The callback throws only in some states, which a count can't express. So the processes are counted one by one.
+      // The callback of `view.count` throws only in some states, which a count can't express. So the processes are
+      // counted one by one.
       this.#countOneByOne();
       return undefined;
     }
@@ -344,8 +353,9 @@ export class SetPredicate {
     try {
       const { propertyValues } = encoding.slots;
       const { result, askedCount } = attempt();
-      // The callback runs again to detect cases that need counting one by one: it memoizes its results, lists the keys
-      // of an object, or compares objects with constants by identity.
+      // Run the callback of `view.count` again, to detect whether it memoizes its results, lists the keys of an object,
+      // or compares objects with constants by identity. The count then can't be treated as a single read, and the
+      // processes are counted one by one.
       const order = propertyValues.hasOrder ? new Reordering({}) : undefined;
       const again = attempt({ order, constants: propertyValues.constants.asCopies });
       const isUnreliable =
@@ -353,8 +363,8 @@ export class SetPredicate {
       if (isUnreliable && !tested.isAbandoned) this.#countOneByOne();
       return result;
     } catch (error) {
-      // The result of an aborted callback isn't needed: either the substituted value doesn't occur in these states, or
-      // the callback has read something new and the evaluation starts again.
+      // If the callback of `view.count` was aborted, its result isn't needed: either the value `substitute` doesn't
+      // occur in the states under test, or the callback has read something new and the evaluation starts again.
       if (tested.isAbandoned) return 0;
       throw error;
     } finally {

@@ -106,7 +106,10 @@ export class SetProduct {
     return guard === anyState ? states : this.space.manager.diagrams.intersection(states, guard);
   }
 
-  /** The system states that take the automaton from its state `from` into a product state in `target`. */
+  /**
+   * The system states that the property's automaton can read in its state `from`, such that its next state and that
+   * system state form a pair in `target`.
+   */
   entering(from: number, target: number): number {
     return this.#union([...this.#guards.keys()], (to) => this.read(this.at(target, to), from, to));
   }

@@ -101,7 +101,9 @@ function* notLeading(
   return diagrams.minus(set, yield* closures.reaching(set, inside, steps.byLevel));
 }
 
-/** A shortest path to a set, and its last state as a set. */
+/**
+ * A shortest trace from an initial state into a given set of states. `end` is the set that holds only its last state.
+ */
 interface Nearest {
   readonly trace: Trace;
   readonly end: number;

@@ -120,7 +120,10 @@ export class ShortestPaths {
     return level === locationLevel ? 0 : this.#distances[level]![value]!;
   }
 
-  /** The lowest estimate of the distance from an initial state, among the tuples of a node. */
+  /**
+   * A lower bound on the steps from an initial state to any state in the diagram `node`. It only counts the steps that
+   * the variables from `level` down need to get their values.
+   */
   #least(node: number, level: number): number {
     if (node === unit) return 0;
     const { diagrams } = this.#space.manager;
@@ -133,7 +136,10 @@ export class ShortestPaths {
     return diagrams.store(this.#key, node, 0, least);
   }
 
-  /** The tuples of a node whose estimated distance from an initial state is at most `steps`. */
+  /**
+   * The states in the diagram `node` that may be at most `steps` steps from an initial state, judged by the steps that
+   * the variables from `level` down need to get their values.
+   */
   #within(node: number, level: number, steps: number): number {
     if (node === none || steps < this.#least(node, level)) return none;
     if (node === unit) return unit;

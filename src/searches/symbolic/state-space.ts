@@ -270,7 +270,7 @@ export class StateSpace {
         ? this.reached
         : yield* this.#disabling(this.reached, urgent);
     const ticks = relations.of(withAction(({ kind }) => kind === 'tick'));
-    // Time also passes with a tick that changes nothing.
+    // Time can pass in every state that enables a tick, even if that tick changes nothing. Keep only the other states.
     const due = diagrams.minus(ends, relations.sources(ends, ticks, anyState));
     yield;
     return (yield* this.#trapped(due, urgent, this.checked)) !== none;

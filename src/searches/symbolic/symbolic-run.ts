@@ -347,13 +347,14 @@ export class SymbolicRun {
     // only a few more diagram nodes.
     diagrams.bytesMax = Infinity;
     const { error } = space;
-    // A trace is replayed, so it is valid in any case. A proof or an error is only valid if the local states that were
-    // merged really behave alike, so finish that comparison.
+    // A trace is replayed, so it is valid in any case. But the search has merged local states with equal data, and a
+    // proof or an error is only valid if these really behave alike. So finish comparing them.
     const needsMerging = error !== undefined || [...decided.values()].includes(undefined);
     if (needsMerging && ending !== 'complete' && ending !== 'stopped') forms.finish(false);
     if (error !== undefined && !forms.isRefuted) throw error;
     const progress = this.progress();
-    // A rounded count may be too high, so a lower bound keeps only the digits that are certain.
+    // The count of states of an unfinished search is reported as a lower bound. Floating-point rounding may have made
+    // it too high, so keep only the digits that are certain.
     const states = isExplored ? diagrams.count(space.reached) : roundedDown(progress.distinct);
     const found = resultOf({
       model,

@@ -81,8 +81,9 @@ export class Closures {
   }
 
   /**
-   * One backward step for the edge with this `value` in the node that is being built (`draft`). Returns the edge's set
-   * so far, plus the tuples of `most` that have a step into `draft`.
+   * One step of backward reachability, for the states in which the current diagram variable has `value`. `draft` holds
+   * the states known to reach the target, and `most` the candidates with this value. Returns the known states with this
+   * value, plus the candidates that have a step into `draft`.
    */
   #withSources(draft: NodeDraft, root: Relation, value: number, most: number): number {
     let found = draft.child(value);

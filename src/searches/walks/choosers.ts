@@ -17,7 +17,7 @@ export type WalkStrategy = 'random' | 'adversarial';
 /** How a walk chooses steps, and its source of randomness. */
 export interface WalkRules {
   readonly strategy: WalkStrategy;
-  /** Returns a number from 0 (included) to 1 (excluded). */
+  /** Returns a random number from 0 (included) to 1 (excluded). */
   readonly fraction: () => number;
 }
 

@@ -33,7 +33,7 @@ export interface FoundInRun {
 export interface RunChoice {
   /** A number from 0 to 2^31 - 1 that identifies an order of all actions: see {@link ChosenRuns}. */
   readonly order: number;
-  /** The number of steps that are chosen by this order, at least 1. */
+  /** For how many steps of the run the priority order `order` picks the action, at least 1. */
   readonly times: number;
 }
 

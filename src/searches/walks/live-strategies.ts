@@ -56,7 +56,7 @@ export interface ChosenMove<Own extends StepOffer = StepOffer> {
 
 /** What a strategy knows about its run. */
 export interface StrategyRules {
-  /** Returns a number from 0 (included) to 1 (excluded). All choices come from here. */
+  /** Returns a random number from 0 (included) to 1 (excluded). It is the strategy's only source of randomness. */
   readonly fraction: () => number;
   readonly processes: readonly ProcessId[];
   /** The kinds of steps that the model has. */
@@ -310,7 +310,10 @@ const milestoneRules = {
    * its outdated data.
    */
   comebackChance: 0.8,
-  /** A process that has just been isolated gets further stimuli only while fewer than this many steps are queued. */
+  /**
+   * When `atMilestones` isolates a process, it may plan some stimuli for that process as the next steps. It stops
+   * adding them once this many steps are planned.
+   */
   plannedMax: 3,
   /**
    * When no message can be delivered, one chosen process gets a timeout. Before that, each of these happens with this

@@ -114,7 +114,10 @@ export class Phases implements Pace {
   }
 }
 
-/** Consecutive steps of a run that are chosen in the same way. */
+/**
+ * A period of a random run during which the weights of steps stay the same, such as a calm period with hardly any
+ * timeouts and faults.
+ */
 interface Phase {
   readonly seed: number;
   /** This period of the run ends when the whole run has this many steps. */

@@ -184,7 +184,8 @@ export class RandomWalk {
       const idle = stepper.idleSteps().map(({ id }) => id);
       this.#graph.expand(successors.actions.subarray(0, successors.count), idle);
     }
-    // A deadlock that stops the walks may violate a liveness property, too, so the behaviors are still checked.
+    // If the deadlock that was just found stops all walks, still check the liveness properties on this last walk,
+    // because the deadlock may violate one of them, too.
     if (this.ending !== undefined) this.#end();
     while (this.ending === undefined) {
       const item = this.#askChooser() ?? this.#drawItem();

@@ -15,7 +15,7 @@ import { packedState, slotsNow, type SystemStep } from '../../engine/system/step
 import type { System } from '../../engine/system/system.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 
-/** The part of a `System` that the stepper uses. */
+/** The part of a compiled `System` that `RunStepper` needs to list and check the steps from a state. */
 export type SteppedSystem = TransitionSystem & Pick<System, 'action' | 'stutterNumbers'>;
 
 /**
@@ -82,7 +82,10 @@ export class RunStepper {
     return ids.map((id) => ({ id, action: system.action(id), slots }));
   }
 
-  /** Checks a step, if it changes the state, and then the state after the step. */
+  /**
+   * Checks the properties on the step with the index `item` in `successors`, unless it changes nothing, and then in the
+   * state after that step. `report` gets the index of each check that finds something.
+   */
   check(item: number, report: (check: number) => void): void {
     const checker = this.#checker;
     const before = this.#words;

@@ -197,7 +197,10 @@ const stepsWhileWaitingMax = 1_000_000;
  * `shortenRounds` leaves a trace longer than `lengthMax` as it is, and its attempts take at most `stepsTakenMax` steps.
  */
 const repetitiveRun = { lengthMax: 20_000, stepsTakenMax: 800_000 };
-/** In `shortenRounds`, each newly computed local step and table entry counts as this many replayed steps. */
+/**
+ * `shortenRounds` limits its effort by counting replayed steps. Computing a new local step, or a new entry in the
+ * compiled system's tables, counts as this many of them.
+ */
 const stepsPerNew = { localStep: 100, tableEntry: 30 };
 /**
  * `withoutTypes` tries to remove all actions of one type from the whole run, then from its first 90%, then from its
@@ -366,8 +369,8 @@ function attempts(
   if (!isLiveness(property)) return pathAttempts(system, replay, { name, property });
   const asLasso = lassoAttempts(system, replay, { name, property });
   if (cycle !== undefined) return asLasso;
-  // Without a cycle, the behavior stays in its last state or violates the property however it
-  // continues.
+  // A liveness counterexample without a cycle either stays in its last state forever, or violates the property however
+  // it continues. Accept a shortened trace of either kind.
   const asPath = pathAttempts(system, replay, { name, property });
   return function* (wanted) {
     return (yield* asLasso(wanted)) ?? (yield* asPath(wanted));

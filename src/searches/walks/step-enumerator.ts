@@ -20,7 +20,7 @@ import { searchGraph } from '../../engine/explore/graph-search.ts';
 import { finish } from '../../engine/explore/pausable.ts';
 import { compileConstraint, RunStepper } from './run-stepper.ts';
 
-/** A step that a run can take. */
+/** A step that a run of a conformance test can take, with what the chart of the affected process does in it. */
 export interface RunStep {
   readonly action: Action;
   /** The id of the action. Undefined if the step leaves the state of the whole protocol unchanged. */
@@ -35,9 +35,9 @@ export interface RunStep {
   readonly step: LocalStep | undefined;
 }
 
-/** A run of a protocol. */
+/** A run of a protocol in a conformance test: its initial state and its steps. */
 export interface ProtocolRun {
-  /** The index of the initial state. */
+  /** The index of the run's initial state in `StepEnumerator.starts`. */
   readonly initial: number;
   readonly steps: readonly RunStep[];
 }
@@ -53,8 +53,8 @@ export class StepEnumerator {
   /** The initial states. */
   readonly starts: readonly Int32Array[];
   /**
-   * The implemented processes for which `listFrom` has left out a step, because that step is the answer of an invoked
-   * actor.
+   * The processes under test for which `listFrom` has left out a step in which an invoked actor, such as a promise,
+   * delivers its result. A conformance test can't make an implementation take such a step.
    */
   readonly answered = new Set<ProcessId>();
   /** Whether a process belongs to the role whose implementation is being tested. */
@@ -65,7 +65,7 @@ export class StepEnumerator {
   /** For each process, the cached action for each event that its chart ignores. */
   readonly #ignored: readonly Map<object, Action>[];
 
-  /** @param role - The role that is implemented. Default: all. */
+  /** @param role - The role whose implementation is being tested. Undefined for all roles. */
   constructor(system: System, role: string | undefined) {
     const { model } = system.stateSlots;
     this.system = system;
@@ -83,8 +83,8 @@ export class StepEnumerator {
   }
 
   /**
-   * The steps from a state. An implementation can't be made to take the answer of an invoked actor, so such answers are
-   * left out.
+   * The steps that a conformance test can take from a state. It can't dictate the result of an invoked actor, such as a
+   * promise, to the implementation. So steps that deliver such a result to a process under test are left out.
    *
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */

@@ -16,8 +16,8 @@ const extraStepsMax = 100_000;
  */
 const stepsPerTickMax = 30;
 /**
- * If the model has a long timeout, a walk lasts this many times its ticks, because the timer may be started late in the
- * walk.
+ * If the model has a long timeout, a walk lasts this many times as long as that timeout, because the timer may be
+ * started late in the walk.
  */
 const longWaitFactor = 1.8;
 /**

@@ -65,7 +65,10 @@ export class WalkGraph {
     return isNew;
   }
 
-  /** Adds the enabled actions of the last state, and those of them that change nothing. */
+  /**
+   * Records the actions that are enabled in the walk's last state: `moves`, whose next states aren't known yet, and
+   * `stutters`, which change nothing and so loop back to that state.
+   */
   expand(moves: Int32Array, stutters: readonly number[]): void {
     if (this.#last < this.#expandedCount) return;
     this.#expandedCount += 1;

@@ -24,7 +24,7 @@ import { lassoInTime } from '../../engine/verdict/time.ts';
 export class WalkedModel {
   readonly model: Model;
   readonly system: System;
-  /** The names of the properties, in the order of the checks. */
+  /** The name of the property that each entry of `checks` tests, by index. */
   readonly names: readonly string[];
   readonly checks: readonly WalkCheck[];
   readonly #constraint: RandomWalkOptions['constraint'];
@@ -98,7 +98,8 @@ export class WalkedModel {
 function walkCheckOf(system: System, [name, property]: readonly [string, Property]): WalkCheck {
   if (!isLiveness(property)) return checkOf(system, [name, property], judges);
   const { violations: automaton, read, fairness, goal } = compileLiveness(system, name, property);
-  // A single behavior can't show that a goal is out of reach, so walks never judge such a property.
+  // Walks never judge an `alwaysReachable` property, because a single behavior can't show that its goal is out of
+  // reach.
   if (goal !== undefined) {
     return { kind: 'behavior', labelOf: read, search: () => ({ isFair: false, found: undefined }) };
   }

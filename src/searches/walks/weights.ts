@@ -59,7 +59,7 @@ export function pickByWeight(
  * doesn't depend on earlier runs.
  */
 export const hashAction = {
-  /** A different hash for each action. */
+  /** Equal for actions with the same label, which includes the process and the payload. This is the finest grouping. */
   label: hashing(({ action }) => fullLabelOf(action)),
   /** Equal for actions that differ only in their payload. */
   type: hashing(({ action }) => actionType(action)),
