@@ -200,7 +200,10 @@ function factsIn<Kind extends LedgerFact['kind']>(ledger: Ledger, kind: Kind) {
     .filter((fact): fact is Extract<LedgerFact, { kind: Kind }> => fact.kind === kind);
 }
 
-/** The entries about a property, without the scopes of a search that has had a wrong proof. */
+/**
+ * The entries about a property. If a counterexample or witness has refuted a proof by some search, that search's claims
+ * to have found no run are left out.
+ */
 function claimsOn(ledger: Ledger, property: string): Ledger {
   const wrong = wrongProofsIn(ledger).map(({ by }) => by);
   return ledger.filter(
@@ -226,9 +229,9 @@ function undismissed(own: Ledger): readonly Suspicion[] {
 }
 
 /**
- * Whether a suspicion keeps a property from passing. If the suspected run needs a counter to reach a threshold, it only
- * does so under two conditions: the climb never reached that threshold, and Faultline has chosen a limit of `widest`,
- * the best scope without a counterexample.
+ * Whether a suspicion keeps a property from passing. It always does, unless the suspected run needs a counter to reach
+ * a threshold. Then it only does if the climb never raised a counter that high, and Faultline, not the user, has
+ * limited `widest`, the best scope without a counterexample.
  */
 function isRelevant(ledger: Ledger, { behind }: Suspicion, widest: NoRun | undefined): boolean {
   if (behind === undefined) return true;

@@ -82,16 +82,16 @@ function scopeOf(outcome: CheckOutcome, { verdict, copiesMax }: PropertyResult):
 }
 
 /**
- * Limits an entry to the moments that the ticks of a model reach. A cycle, a deadlock or an unreached goal is a claim
- * about all moments, so on a grid it may only be a suspicion.
+ * Limits the scope of a ledger entry to the moments that the model's ticks reach. A cycle, a deadlock or an unreached
+ * goal may become a mere suspicion, because a step between two ticks could undo it.
  */
 export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
   if (!('property' in entry)) return entry;
   const { property: name, by } = entry;
   const property = model.properties[name]!;
   if (!missesMoments(model, [property])) return entry;
-  // The scope of a suspected counterexample is the constraint and the budgets. So a search with shorter ticks can
-  // dismiss it without having to look beyond these.
+  // A counterexample that is only suspected gets the user's constraint and the budgets as its scope. A search with
+  // shorter ticks has the same limits, so it can cover that scope and dismiss the suspicion.
   const ofRun: Scope = {
     ...(model.protocol.constraint && { constraint: true }),
     ...(model.budgets && { budgets: model.budgets }),
@@ -161,8 +161,9 @@ function isStronglyFair(property: Property, kinds: readonly string[]): boolean {
 }
 
 /**
- * What else must be true for a trace in whole ticks to be a real counterexample or witness: `nothing`, that its `grid`
- * is fine enough, or that it also is one at `all moments` between its ticks.
+ * How far a counterexample or witness that was found in whole ticks depends on those ticks. `nothing`: it is real as it
+ * is. `grid`: it is real unless a search with shorter ticks or more time dismisses it. `all moments`: a step at any
+ * moment between its ticks could undo it.
  */
 function relianceOf(
   name: string,

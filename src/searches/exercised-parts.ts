@@ -56,7 +56,7 @@ export interface SpecCoverage {
    */
   readonly items: readonly CoverageItem[];
   /**
-   * The roles' `stimuli` functions that never offered an event, or read a key that never exists. Missing if there are
+   * The roles whose `stimuli` function never returned an event, or reads a key that no state has. Absent if there are
    * none.
    */
   readonly unoffered?: readonly UnofferedStimuli[];
@@ -320,8 +320,8 @@ function expandedValues(system: System, { store, expandedCount }: Explored): rea
 }
 
 /**
- * Marks the parts of the spec that the search has certainly exercised, and returns the moves that it may or may not
- * have taken.
+ * Marks the parts of the spec that the search has certainly exercised. Returns the steps that the search has computed
+ * but may never have taken, such as those beyond a bound.
  */
 function markCertain(
   system: System,
@@ -401,8 +401,8 @@ class Exercises {
     const local = locals.table[value]!;
     let index = this.#known.get(local, id);
     if (index === absent) {
-      // A stimulus exercises the same parts whatever the state is, so the state isn't read. That could mean building
-      // its objects again.
+      // A stimulus exercises the same parts in every local state. So don't read the state, which may have to be rebuilt
+      // from its stored form.
       const isStimulus = this.#system.action(id).kind === 'stimulus';
       const state = isStimulus ? undefined : process.local(local).state;
       index = this.#indexOf({ slot, value, id }, state, this.#system.stepOf(id, value));
@@ -456,12 +456,13 @@ function isSettled({ marks }: Pick<UncertainMove, 'marks'>, log: CoverageLog): b
 }
 
 /**
- * Expands the states again, to find out which of the `open` steps, which the search has computed, it has really taken.
- * It stops once all their parts are exercised.
+ * Expands the search's states again, to find out which of the `open` steps the search has really taken, and not just
+ * computed. Stops once all parts of the spec that these steps would exercise are marked.
  */
 function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly UncertainMove[]): void {
   const waiting = byAction(open);
-  // A set of the lists of unexercised parts stays small, because many steps share one list.
+  // For each open step, the list of parts of the spec that it would exercise, until all of them are marked. Many steps
+  // share one list, so this set stays small.
   let unsettled = new Set(open.map(({ marks }) => marks));
   const { cheapest, explored } = search;
   for (const { state, slots, steps } of expandedAgain(explored)) {
@@ -478,7 +479,10 @@ function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly Uncert
   }
 }
 
-/** The steps of one action that the search may never have taken, by the value that `slot` must have for each step. */
+/**
+ * The steps of one action that the search has computed but may never have taken. Each is keyed by the value that one
+ * part of the state (`slot`), such as the acting process, has before the step.
+ */
 interface MovePlaces {
   readonly slot: number;
   readonly byValue: Map<number, UncertainMove>;
@@ -726,7 +730,8 @@ export function partMarks(
 ): readonly CoverageMark[] {
   const isOpen = hasActors(chart);
   return [...new Set(step?.visited)].map(({ kind, name }) => {
-    // An event that comes from another actor of the same process must not be listed as a message.
+    // In a chart with actors, a transition's event may come from one of them. Note the event's type, so that the
+    // coverage doesn't list it as a message between processes.
     const event = isOpen ? /(?:^|\.)on\.(.+?)(?:\[\d+\])?$/.exec(name)?.[1] : undefined;
     return { kind, role, name, ...(event !== undefined && { event }) };
   });

@@ -324,7 +324,10 @@ function causeOf(what: string, { model, processes }: StateSlots): Pick<Growth, '
 interface Sizes {
   seen: number;
   records: number;
-  /** How many sizes had been seen (`seen`) when the current maximum was reached. */
+  /**
+   * How many sizes of this value had been seen when it reached its current maximum. If that was long ago, the value has
+   * stopped growing.
+   */
   lastRecord: number;
   most: number;
 }

@@ -82,7 +82,10 @@ export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
    * Whether a step between two ticks could undo the violation, as it could reach a goal that whole ticks never reach.
    */
   readonly needsAllMoments: boolean;
-  /** Whether the violation also claims that nothing happens at any later time, which was only tested with samples. */
+  /**
+   * True if the violation, such as a deadlock, is only real if nothing happens at any later time either. The search has
+   * only tried some of those later times.
+   */
   readonly needsLaterTimes?: boolean;
 }
 

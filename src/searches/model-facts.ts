@@ -18,8 +18,8 @@ type SizeFact =
       /** For each depth of a breadth-first search, the number of states at all smaller depths. */
       readonly statesBefore: readonly number[];
       /**
-       * The fewest bytes that it takes to store a state. 0 if the search drops obsolete messages, and so has fewer
-       * states.
+       * A lower bound on the bytes per stored state, to predict whether all states fit into memory. 0 if the search
+       * drops obsolete messages: it may then store fewer states than the model has, so there is no prediction.
        */
       readonly stateBytes: number;
     }
@@ -46,7 +46,10 @@ type GrowthFact =
   | Trend
   | {
       readonly kind: 'followed waits';
-      /** For how many liveness results the climb has continued the runs that a bound cut off before their goal. */
+      /**
+       * A bound may cut off runs before they reach a liveness goal, and the climb then continues them to look for a
+       * livelock. This is the number of property results whose runs it has continued.
+       */
       readonly count: number;
       /** Whether every property of the model looks like a livelock in random runs, so that none can pass. */
       readonly areAllLivelocks: boolean;
@@ -68,7 +71,7 @@ interface Trend {
 }
 
 type CoverageFact =
-  /** A search has covered all runs, at every moment and with any counters. */
+  /** A search has covered all runs: with steps at any moment, not just at ticks, and however high counters get. */
   { readonly kind: 'all runs covered' } | CompletedBound | CompletedBudgets;
 
 /** The highest bound on the length of runs within which a search has visited all states and judged the properties. */

@@ -4,7 +4,7 @@ import type { Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { AsyncCheckOptions } from './options.ts';
 
-/** A way to search that an option asks for. A check can have several. */
+/** A search option that the user can set, such as `--symbolic` or `--workers`. A check can combine several. */
 export type SearchMode =
   | 'auto'
   | 'plain'
@@ -20,29 +20,36 @@ export type SearchMode =
   | 'depthMax'
   | 'eventsMax';
 
-/** The command-line options that choose modes. */
+/** The names of the command-line options that choose how to search, such as `symbolic` for `--symbolic`. */
 type SearchFlag = 'search' | Exclude<SearchMode, 'auto' | 'plain'>;
 
-/** What a mode does, and how it combines with others. */
+/**
+ * Describes a search option such as `--symbolic`: how to ask for it, what it does, and which other options it excludes
+ * or ignores.
+ */
 export interface SearchModeRow {
-  /** The mode's option on the command line, and the value that the option must have, if any. */
+  /**
+   * How to ask for this search option on the command line: the flag's name and its value, if it needs one.
+   * `['search', 'auto']` stands for `--search auto`.
+   */
   readonly flag: readonly [name: SearchFlag, value?: string];
-  /** How to ask for the mode in code, such as `search: 'auto'`. Undefined if it exists only on the command line. */
+  /** How to ask for this search option in code, such as `search: 'auto'`. Undefined if only the command line has it. */
   readonly option: string | undefined;
-  /** What the mode does, as a phrase that can follow "can't" in an error, such as `use several threads`. */
+  /** What this search option does, as a phrase that can follow "can't" in an error, such as `use several threads`. */
   readonly does: string;
   readonly decidesLiveness: boolean;
   /**
-   * The modes that this one can't be combined with. `as` names this mode in the error. Each pair is in one row only.
+   * The search options that are an error together with this one. `as` begins the error message, as in "A symbolic
+   * search". Two options that exclude each other are only listed under one of them.
    */
   readonly excludes?: { readonly as: string; readonly modes: readonly (SearchMode | 'machine')[] };
-  /** The modes that have no effect together with this one. */
+  /** The search options that have no effect if this one is set, too. For example, `lowMemory` ignores `workers`. */
   readonly ignores: readonly SearchMode[];
 }
 
 /**
- * The table of all search modes. The errors about incompatible options, the choice of searches, and the table in the
- * manual are derived from it.
+ * The table of all search options, such as `--symbolic` and `--workers`. The errors about incompatible options, the
+ * choice of searches, and the table in the manual are derived from it.
  */
 export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
   auto: {
@@ -96,7 +103,7 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
     decidesLiveness: true,
     excludes: { as: 'A search for low memory', modes: ['checkpoint'] },
     // `lowMemory` ignores `workers`: threads need the parent of each state to choose the first of several paths, and
-    // this mode stores no parents.
+    // `lowMemory` stores no parents.
     ignores: ['auto', 'workers'],
   },
   workers: {
@@ -191,7 +198,7 @@ export function eventsMaxOf(
   return eventsMax;
 }
 
-/** The modes that the options of a check ask for. */
+/** The names of the search options that are set in `options`, such as `lowMemory` for `search: 'depth-first'`. */
 export function modesIn(options: AsyncCheckOptions): readonly SearchMode[] {
   const isAsked: Partial<Record<SearchMode, boolean>> = {
     auto: options.search === 'auto',
@@ -209,9 +216,9 @@ export function modesIn(options: AsyncCheckOptions): readonly SearchMode[] {
 }
 
 /**
- * Throws if two of the search modes that the user has asked for exclude each other.
+ * Throws if the user has set two search options that exclude each other, such as `symbolic` and `workers`.
  *
- * @param nameOf - A mode as the user has written it. Default: as in code.
+ * @param nameOf - Gives an option's name as the user has written it, for the error. By default, its name in code.
  * @throws FaultlineError `FL403`.
  */
 export function requireCompatible(
@@ -236,7 +243,10 @@ export function requireCompatible(
   }
 }
 
-/** The requested search modes that have no effect, each with the other mode that overrides it. */
+/**
+ * The search options that the user has set but that have no effect, each with the option that overrides it. For
+ * example, `workers` has no effect because of `lowMemory`.
+ */
 export function ignoredModes(
   modes: readonly SearchMode[],
 ): readonly { readonly mode: SearchMode; readonly because: SearchMode }[] {

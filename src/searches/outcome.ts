@@ -96,7 +96,10 @@ export interface SearchReport {
 export interface KnownSteps {
   readonly tables: StateSlots;
   readonly isExplored: boolean;
-  /** Whether the steps come from random runs only, although the verdicts are about all states. */
+  /**
+   * True if `tables` only has the steps of some sample runs. The zone search has no concrete states, so it replays such
+   * runs to give the audit steps to read.
+   */
   readonly isRandom?: boolean;
   readonly properties: readonly string[];
 }

@@ -73,7 +73,7 @@ export interface SearchStatus {
    * doesn't depend on which other searches run.
    */
   readonly ownWork?: number;
-  /** Whether the search is about to end, or has a hint at a violation, so that it deserves more work. */
+  /** Whether the search deserves more work, because it is about to end or is following up on a sign of a violation. */
   readonly isPromising?: boolean;
   /** Whether the search has verdicts to report if the check ends now. */
   readonly hasVerdicts?: boolean;

@@ -10,15 +10,18 @@ import {
 import { specCoverage } from '../../searches/exercised-parts.ts';
 import { searchedRun } from '../../traces/simulation/state-graph.ts';
 
-/** One value for the check, and one for each other source of coverage: tests, runs and production logs. */
+/**
+ * A measure of coverage, such as whether a state was visited, once for each source: the check, tests, `faultline run`
+ * and production logs.
+ */
 interface BySource<Value> extends Readonly<Record<CoverageSource, Value>> {
-  /** The value for the check of the protocol. */
+  /** The coverage by the check of the protocol. */
   readonly checked: Value;
-  /** The value for the tests that have recorded coverage. */
+  /** The coverage that tests have recorded. */
   readonly tests: Value;
-  /** The value for the runs of `faultline run`. */
+  /** The coverage by the runs of `faultline run`. */
   readonly runs: Value;
-  /** The value for the logs that `faultline validate` has read. */
+  /** The coverage by the logs that `faultline validate` has read. */
   readonly production: Value;
 }
 
@@ -123,7 +126,7 @@ function visitedBy(
  */
 function rankOf({ kind, checked, ...visited }: CoverageRow): number {
   const count = coverageSources.filter((source) => visited[source]).length;
-  // A part that even the check doesn't reach can't be visited, so it comes last.
+  // A state or transition that not even the check reaches is no gap in the tests, so its row comes last.
   const place = count === 0 && !checked ? coverageSources.length + 1 : count;
   return 2 * place + (kind === 'transition' ? 0 : 1);
 }

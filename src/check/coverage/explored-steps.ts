@@ -21,7 +21,10 @@ export interface ExploredSteps {
   readonly model: Model;
   /** Whether every reachable state was explored. */
   readonly complete: boolean;
-  /** Whether the search has visited all states within the constraint. Unlike `complete`, it may have cut off others. */
+  /**
+   * Whether the search has visited all states that the constraint allows. Unlike `complete`, this can be true if the
+   * constraint has cut off further states.
+   */
   readonly isExplored?: boolean;
   readonly distinctStates: number;
   /** The number of states at each distance from an initial state, starting at 0. */

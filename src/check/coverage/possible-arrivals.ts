@@ -24,8 +24,8 @@ interface Receiver {
   readonly index: number;
   readonly live: LiveMessages;
   /**
-   * For each local state, how many messages of the message table were tried in it. -1 until the process's own moves
-   * were tried.
+   * For each local state of the process, how many of the known messages have been tried on it so far. -1 until the
+   * steps that need no message, such as timeouts, have been tried there.
    */
   readonly tried: Map<number, number>;
 }

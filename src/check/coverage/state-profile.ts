@@ -23,7 +23,10 @@ export interface StateProfile {
   readonly parts: readonly ValueCount[];
   /** The messages that stay in flight without any effect, grouped by the role that receives them. */
   readonly idle: readonly IdleMessages[];
-  /** Why the model needs every message, even one without an effect, so that `idle` is empty. Null if it doesn't. */
+  /**
+   * Why messages without an effect can't be dropped in this model, such as a `fifo` network. `idle` is then empty. Null
+   * if they can be dropped.
+   */
   readonly keptBecause: string | null;
 }
 

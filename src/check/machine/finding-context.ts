@@ -77,7 +77,8 @@ export function pathEvent(findingContext: FindingContext, action: Action): PathE
     case 'timeout':
       return { text, isAssumed: false };
     case 'answer': {
-      // A callback actor sends the same events as the application, so their payloads are generated in the same cases.
+      // An event that a callback actor sends to the machine has a generated payload whenever the same event from the
+      // application has one. So look it up by its type, too.
       const { type = '' } = (action.outcome === 'sends' ? action.value : {}) as { type?: string };
       const { outcome, value } = action;
       // If an actor finishes without a value, that result only counts as generated if `undefined` is among the

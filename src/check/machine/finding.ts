@@ -25,11 +25,11 @@ export interface MachineFindings {
   readonly isRestored?: true;
 }
 
-/** How many states or transitions were reached. */
+/** How many of a machine's states, or of its transitions, the check has reached, and how many there are. */
 export interface Share {
-  /** How many were reached. */
+  /** The number of states or transitions that the check has reached. */
   readonly count: number;
-  /** How many the machine has. */
+  /** The number of states or transitions that the machine has. */
   readonly all: number;
 }
 
@@ -38,7 +38,7 @@ export interface Share {
  * `expectNever`.
  */
 export interface MachineQuestion {
-  /** The state of the machine. */
+  /** The state in which the author may not expect the field `part` to have its initial value. */
   readonly state: string;
   /** The name of the field of the context. */
   readonly part: string;

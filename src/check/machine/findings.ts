@@ -266,7 +266,7 @@ function hasSeveralStates({ chart }: SingleMachine): boolean {
   );
 }
 
-/** The transitions into one region of a parallel state that have changed another one, too. */
+/** The findings about transitions into one region of a parallel state that have also reset another region. */
 function resetRegions({ explored, machine }: FindingContext): readonly MachineFinding[] {
   // Several states may reset the same region on the same event, which is reported only once.
   const resets = new Map(

@@ -77,8 +77,8 @@ function unusedNames(chart: AnyStateMachine, moves: readonly Transition[]): read
 }
 
 /**
- * All strings in some values, including those in the code of their functions, because `enqueue('notify')` also uses an
- * action.
+ * The strings in a machine's configuration and implementations, which show the guards and actions that it uses. Strings
+ * in the code of functions count, as in `enqueue('notify')`. Those under a `context` key don't.
  */
 function textsIn(values: readonly unknown[]): ReadonlySet<string> {
   const texts = new Set<string>();

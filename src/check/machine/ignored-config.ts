@@ -61,7 +61,8 @@ function unknownKeys(node: AnyStateNode): readonly MachineFinding[] {
       .filter((key) => !known.includes(key) && written[key] !== undefined)
       .map((key) => {
         const now = replacementOf(kind === 'machine' ? 'state' : kind, key, written[key]);
-        // `internal: true` of XState 4 asks for what XState 5 does anyway.
+        // The key `internal` of XState 4 only gets a note: `internal: true` keeps a transition from entering its state
+        // again, which is the default in XState 5.
         const severity = now !== undefined || key === 'internal' ? 'note' : 'warning';
         const ignores = `XState ignores the key "${key}" of ${place}`;
         return {

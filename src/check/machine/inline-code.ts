@@ -48,12 +48,13 @@ export function describeCode(
   const isAssignment = 'assignment' in Object(value);
   const hidden = [...written].flatMap(([code, body]) => {
     if (body === undefined) return [];
-    // A function with a name of its own is not inline.
+    // A function with a name of its own, such as `isPaid`, is shown by that name, so its code isn't listed as hidden.
     const isNamed = (code === value || kind === 'guard') && guardText(code) !== inlineFunction;
     return isNamed || (label.includes(body.text) && !isAssignment) ? [] : [body];
   });
   if (hidden.length === 0) return { label: label || inlineFunction, hidden };
-  // In `not(…)` or `and([…])`, the other operands are still worth showing.
+  // A function that is too long to show becomes `…` in the label, so that the rest of a guard such as `and([…])` stays
+  // visible. If the function is the whole guard or action, the label is empty.
   return { label: label === inlineFunction ? '' : label.replaceAll(inlineFunction, '…'), hidden };
 }
 

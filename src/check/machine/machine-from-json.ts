@@ -33,7 +33,10 @@ export function machineFromJson(value: unknown): AnyStateMachine | undefined {
 /** For the configuration of each machine from `JSON.stringify(machine)`, the transitions that it may have lost. */
 const lacking = new WeakMap<object, string>();
 
-/** The transitions that a machine may have lost because it comes from JSON. Undefined for any other machine. */
+/**
+ * Says in words which transitions a machine from `JSON.stringify(machine)` may have lost, since that JSON omits
+ * `always`. Undefined for any other machine.
+ */
 export function transitionsLost({ config }: AnyStateMachine): string | undefined {
   return lacking.get(config);
 }

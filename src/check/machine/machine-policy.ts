@@ -40,8 +40,9 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly outsideActor = outsideActor;
   readonly emissions = 'dropped';
   /**
-   * It is no error if a plain action function, which a check never calls, could send events. The machine's own events
-   * can arrive at any moment anyway, and most other actors are outside the check.
+   * A check never calls plain action functions, so it misses any events that they send. For a single machine, that is
+   * no error: the check sends the machine all its events at any moment anyway, and most other receivers are outside the
+   * check.
    */
   readonly unseenSends = 'assumed';
   /**

@@ -24,7 +24,8 @@ export function mayReject(parsed: ParsedFunction | undefined): boolean {
   const awaited = uncaught.flatMap((node) =>
     node.type === 'AwaitExpression' || node.type === 'ReturnStatement' ? (node.argument ?? []) : [],
   );
-  // In a chain such as `fetch(url).then(…)`, the first call decides.
+  // In a chain such as `fetch(url).then(…)`, only the first call, `fetch`, decides whether the promise may be rejected.
+  // That call starts at the same position in the code as the whole chain.
   const starts = new Set([...awaited, ...parsed.results].map(({ start }) => start));
   return uncaught.some((node) => {
     if (node.type !== 'CallExpression' || !starts.has(node.start)) return false;

@@ -75,13 +75,14 @@ function isLogic(value: unknown): value is AnyActorLogic {
 
 const replacements = {
   actions: () => () => undefined,
-  // This function has no parameters, so normally the event supplies the guard's result and the function isn't called:
-  // see `guardResultOf`. A timer's event can't supply a result, and then this throws.
+  // The stub for a missing guard. It has no parameters, so a check takes the guard's result from an extra field of the
+  // event and doesn't call the stub: see `guardResultOf`. A timer's event has no such field, so then the stub throws.
   guards: (name) => () => {
     throw new Error(`Guard '${name}' is not implemented.`);
   },
   delays: () => 1000,
-  // This stub's code never runs. But `mayReject` reads that code, and concludes that the real promise may fail.
+  // The stub for a missing actor never runs. Its code has a `reject` so that `mayReject`, which reads that code,
+  // concludes that the real promise may fail.
   actors: (name, machine) =>
     nodesOf(machine).some((node) => expectsEnd(node, name))
       ? xstate.fromPromise(() => Promise.reject(new Error(`The program provides ${name}.`)))

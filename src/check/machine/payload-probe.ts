@@ -85,7 +85,10 @@ export function examplePayloads(
   return isBetter ? { ...whole, examples: { ...whole.examples, input } } : probed;
 }
 
-/** A declared value, with the fields of an example that it lacks. */
+/**
+ * Fills the gaps in a value that the user has declared, such as the machine's input, with the fields of a generated
+ * example. Declared fields stay as they are.
+ */
 function completed(declared: unknown, example: unknown): unknown {
   if (declared === undefined) return example;
   if (!isRecord(declared) || !isRecord(example)) return declared;
@@ -141,7 +144,8 @@ function probe(
       return [
         // Of the actors whose code never runs, only promises have an output.
         ...(kind === 'promise' ? answer('done', onDone, 'output') : []),
-        // Without `onError`, XState itself reads the error, to stop the machine.
+        // Only let the actor fail if the machine has an `onError` for it. Otherwise XState itself would read the error
+        // to stop the machine, and that would look like a use of the error by the machine.
         ...(hearsAt(node, onError) ? answer('error', onError, 'error') : []),
       ];
     });
@@ -246,7 +250,8 @@ function probe(
     actors: { ...examples.actors, ...actors },
   };
   if (!inputPayload.isUsed) return { examples, ...resultOfRun(run(input, known)) };
-  // A check has only one input, so take the example that reaches the most states, and not `{ disabled: true }`.
+  // A check starts the machine with a single input. So take the example with which the machine reaches the most states:
+  // an example such as `{ disabled: true }` could keep it from doing anything.
   const inputs = inputPayload.examples();
   const reach = (one: unknown, steps: number) =>
     guards.asWritten(() => run(one, known, steps).reached);
@@ -332,7 +337,7 @@ function actorsOfChildren(
     const { events, actors } = examplePayloads(
       { chart: machine, policy: strictPolicy() },
       all,
-      // The types describe the actors of the parent, not the actors of this child.
+      // Leave out the declared TypeScript types: they describe the parent machine's actors, not those of this child.
       { ...notes, types: undefined },
       parents,
     ).examples;

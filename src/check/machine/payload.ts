@@ -19,7 +19,10 @@ export function payloadOf(value: unknown): Payload | undefined {
   return payloads.get(value as object);
 }
 
-/** Whether one prototype has a method that the other doesn't have. */
+/**
+ * Whether `prototype` has the member `name` and `other` doesn't. For example, strings have `trim` and arrays don't, so
+ * a payload on which the machine calls `trim` is a string.
+ */
 function isOnlyIn(name: string, prototype: object, other: object): boolean {
   return name in prototype && !(name in other);
 }
@@ -188,8 +191,8 @@ export class Payload {
   }
 
   /**
-   * Adds a field with the given possible values, such as `isOnline()` with true and false, and returns the next of
-   * them. Undefined if the value can't have fields.
+   * Adds a field with the given possible values to the payload, such as `isOnline()` with true and false. Each call
+   * returns the next of these values, in rotation. Undefined if the payload is known not to be an object with fields.
    */
   say(name: string, choices: readonly unknown[]): unknown {
     if (this.#kind !== undefined && this.#kind !== 'record') return undefined;
@@ -236,7 +239,8 @@ export class Payload {
     // The depth is limited, because a loop in the machine may have followed a field such as `parent` thousands of
     // times.
     if (depth > depthMax) return [null];
-    // A tree ends with an empty list, which any code can handle.
+    // A deeply nested list, such as the `children` in a tree, gets an empty example. That ends the nesting with a value
+    // that any code can handle.
     if (this.#kind === 'list' && depth > depthMax / 2) return [[]];
     if (this.#choices.length > 0) return this.#choices;
     // This guards against endless recursion, because two payloads may be compared with each other.
@@ -244,7 +248,8 @@ export class Payload {
     this.#isListing = true;
     const compared = [...this.#compared].flatMap((value) => {
       const payload = payloadOf(value);
-      // If the guard compares two fields with the same name, their examples are equal, so add one that differs.
+      // If a guard compares two unknown fields with the same name, such as two `id`s, both get the example `'id'`. Add
+      // `'id2'`, so that they can also differ.
       const other = payload !== undefined && payload.#name === this.#name ? [`${this.#name}2`] : [];
       const values = [...(payload?.examples(depth + 1) ?? [value]), ...other];
       return values.filter((one) => this.#fits(one));
@@ -254,7 +259,7 @@ export class Payload {
     return [...new Map(examples.map((one) => [JSON.stringify(one), one])).values()];
   }
 
-  /** Whether the machine can use a value in the way that it uses the payload. */
+  /** Whether a candidate value has the type, such as string or list, that the machine expects of this payload. */
   #fits(value: unknown): boolean {
     switch (this.#kind) {
       case undefined:
@@ -327,14 +332,16 @@ export class Payload {
       number: [
         0,
         ...numbers.flatMap((number) => [number, number + 1, number - 1]),
-        // If the context holds a 1, also try 2: the guard may compare the payload with a counter.
+        // If the context holds a 1, also try 2 for the payload: the 1 may be a counter, as in
+        // `event.id > context.count`.
         ...others.flatMap((one) => (one === 1 ? [2] : [])),
       ],
       list: [[], ...(this.#kind === 'list' ? this.#listsOf(lengthsIn(numbers)) : [])],
       record: [],
       actor: [],
       function: [],
-      // For a field such as `id`, the first candidate is the string that its example will have.
+      // The candidates for a payload of unknown type. A field that is named like an id first gets its own name, such as
+      // `'userId'`, because its generated example will be that string.
       unknown: [
         ...(isId(this.#name) ? [this.#name] : []),
         false,
@@ -500,7 +507,8 @@ export class Payload {
 
   #symbol(key: symbol): unknown {
     if (key === Symbol.iterator) return this.#list('values');
-    // `list.concat(value)` gives the same list for an item and for a list of one item.
+    // `list.concat(payload)` asks whether to spread the payload. Treat the payload as a list: if the machine expects a
+    // single item, a list of one item gives the same result.
     if (key === Symbol.isConcatSpreadable && this.#kind !== 'record') {
       return this.#list('length') === 1;
     }
@@ -629,7 +637,10 @@ function numbersIn(node: SyntaxNode): readonly number[] {
   return node.regex?.pattern.match(/\b\d+\b/g)?.map(Number) ?? [];
 }
 
-/** The lengths that a list may need, given the numbers in a guard. */
+/**
+ * The lengths to try for a payload that is a list: 2, and each number in a guard's code and that number plus 1. For
+ * `items.length > 3`, these are 2, 3 and 4.
+ */
 function lengthsIn(numbers: readonly number[]): readonly number[] {
   const lengths = [2, ...numbers.flatMap((number) => [number, number + 1])];
   return [...new Set(lengths)].filter((length) => length > 1 && length <= listMax);

@@ -12,7 +12,7 @@ import { type TrialGuards, shapeOf, type ProbedContext } from './trial-guards.ts
 /** A trial run continues from the same set of active states this many times, even if the context has nothing new. */
 const visitsMax = 4;
 
-/** The events with which a machine is run, and for how long. */
+/** The settings of a trial run: which events it sends to the machine, and when it ends. */
 interface ProbeContext {
   readonly isOver: (steps: number) => boolean;
   readonly eventsFor: (active: readonly AnyStateNode[]) => readonly EventObject[];
@@ -36,7 +36,9 @@ export interface ProbeResult {
   readonly listed: ReadonlySet<string>;
   /** How many different sets of active states the run has reached. */
   readonly reached: number;
-  /** Whether the first context has copied all fields of the input, as in `{ ...input }`. */
+  /**
+   * Whether the machine copies all fields of its input when it starts, as in `context: ({ input }) => ({ ...input })`.
+   */
   readonly copiesInput: boolean;
 }
 
@@ -120,8 +122,8 @@ export function runProbe(
     known.add(combined);
   };
   const noteEffect = ({ type, params }: Executable): void => {
-    // If the action's parameter is itself an unknown payload, the action is `stopChild`, so the payload is taken to be
-    // an actor's id.
+    // Of XState's actions, only `stopChild` has its argument directly as `params`. So if `params` is an unknown
+    // payload, that payload is taken to be the id of the actor to stop.
     const stopped = payloadOf(params);
     if (stopped !== undefined) return stopped.useAs('text');
     const { to, delay } = (params ?? {}) as Readonly<Record<'to' | 'delay', unknown>>;

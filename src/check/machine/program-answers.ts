@@ -23,11 +23,12 @@ export function isAnswer(field: string): boolean {
 }
 
 /**
- * Reads what a call such as `isOnline()` returns during a step from the event: from its field `isOnline()` or
- * `isOnline`.
+ * Looks up in an event what a call into the application, such as `isOnline()`, should return while the machine handles
+ * that event. The result is in the event's field `isOnline()` or `isOnline`.
  */
 export const answerIn: Ask = (event, name) => {
-  // The events of actors can't have extra fields, so the result may be in their output, error or input.
+  // The events of actors can't have extra fields. So a field such as `isOnline()`, which gives the result of a call,
+  // may also be in the event's `output`, `error` or `input`.
   const holders = [event, event.output, event.error, event.input];
   const names = [name, name.replace(/\(\)$/, '')];
   for (const holder of holders.filter(isObject)) {

@@ -102,7 +102,8 @@ export function protocolWithTypes(
   notes: MachineNotes,
 ): Protocol {
   const hasChildEvents = Object.values(assumed.actors ?? {}).some(({ receives }) => receives);
-  // The types may declare events for wildcards, whose payloads are still unknown.
+  // If event types were made up for wildcard transitions, or the machine's children get events, generate the payloads
+  // again: the TypeScript types may name further events, whose payloads no trial run has seen.
   if (probed.guessedTypes.length > 0 || hasChildEvents)
     return probeMachine(chart, notes, probed, probed.trial.fixedSources);
   return declareMachine(chart, withRoutes(chart, notes), fitExamples(assumed, notes), probed);
@@ -228,7 +229,7 @@ function initialSizes(
     const parts = Object.entries((snapshot.context ?? {}) as Context);
     return new Map(parts.map(([part, value]) => [part, itemsIn(value)]));
   } catch {
-    // The check takes the same step, and reports the error.
+    // The machine has failed to start. Ignore the error here: the check starts the machine, too, and reports it.
     return new Map();
   }
 }

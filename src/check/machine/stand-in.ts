@@ -33,7 +33,8 @@ export function standIn(name: string, isLoading: () => boolean): object {
     if (isLoading()) return whileLoading();
     return clocksStandStill() ? refuse() : later;
   };
-  // A bound function can be called with `new`, and has no property that a proxy must report.
+  // The target of the stub's proxy is a bound function. It can be called with `new`, but has no `prototype` property,
+  // which JavaScript would force the proxy to list among its keys.
   const idle = Object.defineProperty(function () {}.bind(undefined), 'name', { value: name });
   const self = (): object => value;
   const value: object = new Proxy(idle, {

@@ -229,10 +229,12 @@ export function hasGuardedWildcard(chart: AnyStateMachine): boolean {
   );
 }
 
-/** A transition into one region of a parallel state that enters another region again. */
+/** A transition into one region of a parallel state that also moves another region back to its initial state. */
 interface SiblingReset {
   readonly type: string;
-  /** The region that the transition doesn't name. */
+  /**
+   * The region of the parallel state that goes back to its initial state, because the transition has no target in it.
+   */
   readonly region: AnyStateNode;
 }
 

@@ -106,7 +106,8 @@ function assertsOtherEvent(error: FaultlineError, chart: AnyStateMachine): boole
     const { type } = JSON.parse(json) as EventObject;
     return isOwnType(type) || namedEvents(chart).has(type);
   } catch {
-    // The value has no type, or the message only looks like XState's.
+    // The error message has no readable event: the value given to `assertEvent` has no `type`, or the message only
+    // looks like that of `assertEvent`.
     return false;
   }
 }
@@ -167,13 +168,15 @@ export function causeOf({ code, cause, problem }: FaultlineError): {
     return { detail: typeof cause === 'string' ? cause : message };
   }
   const message = cause.message.trim().replaceAll(/\s+/g, ' ');
-  // XState replaces a guard's error by its own, with another stack trace.
+  // If a guard throws, XState throws a new error whose stack trace doesn't lead to the guard. So take the guard's name
+  // and the original message from the new error's message.
   const [, guard, inside] = guardError.exec(message) ?? [];
   if (inside !== undefined) {
     return { detail: inside, place: guard === undefined ? 'a guard' : `guard ${guard}` };
   }
   const lines = (cause.stack ?? '').split('\n').filter((line) => stackLine.test(line));
-  // XState itself throws some errors, such as that for an unknown receiver.
+  // Look for the author's line only above XState's first line in the stack trace. If XState itself has thrown, as for
+  // an unknown receiver, there is no such line.
   const outside = lines.findIndex((line) =>
     /[\\/](?:node_modules[\\/]xstate|xstate-oldest)[\\/]/.test(line),
   );

@@ -50,7 +50,7 @@ function fitEvents(
  */
 const valuesMax = 16;
 
-/** A union with more members than this is not listed completely. */
+/** For a union type such as `'a' | 'b' | 'c'`, examples are generated for at most this many members. */
 const membersMax = 8;
 
 function fitAll(values: readonly unknown[], type: ValueType, name: string): readonly unknown[] {

@@ -30,7 +30,7 @@ export class DataMeter {
 
   /** Measures the states of processes, monitors and channels that the search has found since the last call. */
   measure(stateSlots: StateSlots): this {
-    // The search has no initial state yet.
+    // There is nothing to measure until the search has its first state.
     if (stateSlots.processes[0]!.localCount === 0) return this;
     const { tables } = stateSlots;
     for (let slot = 0; slot < tables.slotCount; slot += 1) {

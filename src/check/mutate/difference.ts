@@ -112,8 +112,8 @@ export function* firstDifference(
     isOverLimit: (count) => count > pairsMax,
   });
   if (goal === undefined) return isCutOff ? 'cut off' : 'same';
-  // Even a timer without an effect decides when a clock can drift, so the two runs can diverge although both systems
-  // reach the same states. Compare the sets of reachable states instead.
+  // A timer affects when a clock can drift, even if the timer does nothing. So if only one system can drift on this
+  // path, the original and the mutant may still reach the same states. Compare their sets of reachable states.
   if (pathTo(goal).some(hasDriftedAlone)) {
     const own = yield* reachableKeys(original, starts, pairsMax);
     const other = yield* reachableKeys(mutant, mutantStarts, pairsMax);

@@ -301,7 +301,8 @@ export class Original {
       budgets: this.result.model.budgets,
       ...(bound &&
         (bound.counts === 'steps' ? { depthMax: bound.max + 1 } : { eventsMax: bound.max })),
-      // Data that doubles with each step would fill the memory within one slice.
+      // Pause as soon as the mutant's data is too large, so that its search can be ended. Data that doubles with each
+      // step would otherwise fill the memory within one slice.
       isPauseDue: () =>
         (current !== undefined && isOutgrown(current)) || limits.isPauseDue?.() === true,
       ...(workMax !== undefined && { search: 'auto', statesMax: undefined }),

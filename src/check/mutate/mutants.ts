@@ -244,8 +244,8 @@ function changeAt(
 }
 
 /**
- * The named guards that `and`, `or` or `not` combine. Each is changed where it is defined, because a patch can't reach
- * inside.
+ * The mutants that force a named guard inside `and([…])` or `or([…])` to true or false. They replace the guard's
+ * implementation, because a change to the chart's configuration can't reach inside such a combined guard.
  */
 function changesOfOperands(chart: AnyStateMachine): readonly Change[] {
   const names = new Set<string>();

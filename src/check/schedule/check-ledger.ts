@@ -121,11 +121,11 @@ export class CheckLedger {
     const stops = this.variants.flatMap((variant): Ledger => {
       const { timing, limit } = variant;
       if (limit === undefined || variant.isOver) return [];
-      // If the verdicts rest on budgets, a limit that has ended a search without budgets doesn't make them unknown.
-      // That search could never finish, so it may well reach a limit before the climb has ended.
+      // If the verdicts rest on budgets, ignore a limit such as `bytesMax` that has ended a search without budgets.
+      // That search has infinitely many states, so it may well reach a limit while the check waits for the climb.
       if (restsOnBudgets && (variant.isPrimary || timing === 'aging')) return [];
-      // The declared variant needs no `stopped` entry if Faultline has limited no scope: the variant is then the whole
-      // check, so the result's `ending` shows the limit.
+      // If Faultline has chosen no bound or budgets, and time is treated as the protocol declares, this variant is the
+      // whole check. The result's `ending` then names the limit, so no `stopped` entry is needed.
       if (timing === 'declared' && !hasChosenLimit) return [];
       // Once aging has decided the model, the search up to the horizon only runs to count states. So a limit that ends
       // that search changes no verdict.
@@ -172,8 +172,8 @@ export class CheckLedger {
     const isRefuted = this.violations.length > 0;
     if (this.error !== undefined || (isRefuted && this.options.keepGoing !== true)) return true;
     if (this.unproved.length > 0) return false;
-    // All properties are decided, but a chart may still have an error until some search has covered all runs. Only a
-    // search in ticks finds ignored messages.
+    // All properties are decided, but the check goes on until some search has covered all runs, because a chart may
+    // still have an error. With `ignored: 'error'`, even that isn't enough: a proof by zones finds no ignored messages.
     if (this.hasAllRuns && this.options.ignored !== 'error') return true;
     const isInfinite = this.knows('growth') || this.primary.first?.knows('unbounded messages');
     return isRefuted && isInfinite === true && this.work() > workLimits.errorsAfterViolation;

@@ -84,7 +84,7 @@ export function outcomeOf(ledger: CheckLedger): CheckOutcome {
     doubts: doubtsOf(ledger, counted, own, found),
     ...searchesOf(ledger, counted, found),
     ...(isBeyond && ledger.stop === undefined && { climbed: ledger.fact('trend')!.highest }),
-    // The outcome of a check with chosen budgets already has the fields `zones` and `aging` of that inner check.
+    // If the reported counts come from an inner check with chosen budgets, keep that check's `zones` and `aging`.
     ...(counted.timing !== 'budgets' && {
       ...zonesOf(ledger, counted, found),
       ...agingOf(ledger, counted, found),
@@ -261,8 +261,8 @@ function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): 
   const limit = ledger.stop ?? variant.limit;
   const isSettled = variant.isOver || ledger.isFinal;
   const ending = isSettled ? settledEnding(variant, main) : (limit ?? 'statesMax');
-  // The audit needs the tables of the search that has decided a property: only they are sure to record what the
-  // property reads.
+  // Audit each property with the computed steps of the search that has decided it. Other searches may never have
+  // evaluated the property, and so may not have recorded which data it reads.
   const byTables = groupedBy(Object.keys(ledger.model.properties), (name) => {
     const { from } = grounds.find(({ entry }) => entry.property === name) ?? {};
     const steps = from?.variant === variant ? from.outcome?.knownSteps : undefined;
@@ -368,8 +368,8 @@ function endingOf(ledger: CheckLedger, main: CheckOutcome, { entries, verdict }:
   const limits = ofKind(entries, 'stopped').flatMap(({ by }) => (by === 'work' ? [] : by));
   const lastStop = verdict === 'unknown' ? ledger.stop : undefined;
   const limit = limits.includes('interrupted') ? 'interrupted' : (limits[0] ?? lastStop);
-  // A limit is only ignored if the verdict is known and some search has covered all runs. Otherwise, the search that
-  // the limit has stopped might still have found an error in a chart.
+  // The result's `ending` names a limit that has stopped a search, because that search might still have found an error
+  // in a chart. It needn't if the verdict is known and another search has covered all runs.
   if (limit === undefined || (verdict !== 'unknown' && ledger.hasAllRuns)) return ending;
   return !isCutShort(ending) || limit === 'interrupted' ? limit : ending;
 }

@@ -16,7 +16,7 @@ import type { CheckLedger } from './check-ledger.ts';
 import type { ScheduledSearch } from './search-policy.ts';
 import { Variant, type Timing } from './variant.ts';
 
-/** The variant with which a check begins. A saved search continues with its own horizon. */
+/** The variant with which a check begins. A check that resumes from a checkpoint uses the horizon saved there. */
 export function firstVariant(ledger: CheckLedger): Variant {
   const { model, options, settings } = ledger;
   const saved = options.checkpoint?.saved;

@@ -39,9 +39,11 @@ export function isAhead(search: ScheduledSearch): boolean {
   const { variant, policy } = search;
   const { running } = variant;
   const symbolic = running.find((one) => one.policy.stores === 'sets of states');
-  // If the symbolic search has found all states, it only has to decide the properties, so no other search is ahead.
+  // If the symbolic search has found all states, it only has to decide the properties, so it alone counts as likely to
+  // give the result.
   if (symbolic?.status.hasVerdicts === true) return search === symbolic;
-  // If there are too many messages in flight to store each copy, only the covering or the bounded search is ahead.
+  // If there are too many messages in flight to store each copy, only the covering or the bounded search is likely to
+  // give the result.
   if (favorsCovering(variant)) return policy.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
   // If the symbolic search is far faster than the plain search, it is ahead. The deepest search that uses a reduction
@@ -61,7 +63,8 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   if (search === variant.first || policy.proves !== 'all states') return false;
   const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
-  // If ever more messages can be in flight, a search that stores each copy can't finish, so it gets no trial.
+  // If ever more messages can be in flight, a search that stores each copy can't finish. So it doesn't get the extra
+  // work with which a new prover shows how fast it is.
   if (hasUnboundedMessages(variant)) return policy.stores === 'any number of copies';
   return decidesAllOpen(search);
 }

@@ -45,7 +45,8 @@ export function givesUp(variant: Variant): boolean {
 export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) => number): boolean {
   const { first, running, work, ledger } = variant;
   if (first!.state === 'abandoned' && running.length === 0) return true;
-  // If something keeps growing, the variant doesn't give up here: the search with a bound has its own limits on work.
+  // If something keeps growing, the variant doesn't give up here. Faultline will check it with budgets or a bound on
+  // runs, and those searches have their own limits on work.
   if (mayChooseBound(variant)) return false;
   if (work < workLimits.clocks.unlikely) return false;
   // If a search is half done, the variant goes on, because giving up now would waste more work than it saves.

@@ -27,8 +27,8 @@ export function mayChooseBound(variant: Variant): boolean {
   // Faultline chooses no bound for a mutant, because a mutant is checked within the bound of the original protocol.
   if (options.mutant !== undefined) return false;
   if (timing !== 'horizon') return true;
-  // A bound on the runs of aging gives a result for all time. So the variant with a horizon only gets a bound of its
-  // own if aging isn't running, and hasn't completed a bound.
+  // With a bound on runs, aging covers all time, while this variant only covers the time up to its horizon. So this
+  // variant only gets a bound if aging isn't running, and has no result within a bound.
   const aged = ledger.last('aging');
   return (
     aged === undefined || (aged.running.length === 0 && !aged.outcomes.some((one) => one.bound))

@@ -51,8 +51,9 @@ function isSlow(plain: ScheduledSearch): boolean {
   if (plain.status.states < smallStatesMax && plain.work < aloneUntilEnd) return false;
   if (!plain.variant.wantsPlainResult)
     return plain.work >= alone && workAtEnd(plain) >= aloneUntilEnd;
-  // If the caller wants the plain search's result, that search has to finish anyway, and helpers only slow it down.
-  // Early estimates of its work are far too high, so the less work it has done, the higher the estimate must be.
+  // If the caller wants the plain search's result, that search has to finish anyway, so helpers only join if it is
+  // expected to need very much work. Early estimates are far too high, so the less work the search has done, the higher
+  // the estimate that it takes to start helpers.
   const tolerance = aloneUntilEndIfWanted / plain.work;
   return plain.work >= aloneIfWanted && workAtEnd(plain) >= tolerance * aloneUntilEndIfWanted;
 }

@@ -111,14 +111,14 @@ function isSurpassedByBudgets({ timing, ledger }: Variant): boolean {
 }
 
 /**
- * Whether a variant is less likely to give the result than its rival. The rivals are aging, and the variant with a
- * horizon that Faultline has chosen.
+ * If the code reads the clock, two variants compete: aging, and the one with a horizon that Faultline has chosen.
+ * Returns whether this variant is the one that is less likely to give the result.
  */
 function isSecondChoice({ timing, ledger }: Variant): boolean {
   // If a delay of the model outlasts the horizon, that horizon is too short to pass, so aging is preferred.
   if (ledger.outlastsHorizon) return timing === 'horizon';
-  // Otherwise the horizon is preferred, because the library and `--json` report the number of states up to it. A caller
-  // that sets `agesFirst` has no preference.
+  // If no delay outlasts the horizon, the search up to the horizon is preferred to aging, because the library and
+  // `--json` report its number of states. With `agesFirst`, neither is preferred.
   return timing === 'aging' && ledger.options.agesFirst !== true;
 }
 

@@ -37,8 +37,8 @@ export function addTraces(search: ScheduledSearch, sliced: SlicedSearch): void {
   const { name: by } = search;
   if (by === 'budgets' || (searches.length === 1 && by === 'plain')) return;
   for (const { name, trace: found, isShortest } of sliced.newTraces?.() ?? []) {
-    // The search may have run on a model with fewer properties, so the trace gets the model of the variant. Only the
-    // settings for time stay, because the steps of the trace count ticks of that length.
+    // The search may have run on a model with fewer properties, so give the trace the variant's model. But keep the
+    // tick and the clock settings of the search's model, because the trace counts time in those ticks.
     const { time, clocks, faults, ticksPerError } = found.model;
     const own = {
       ...withoutBudgets(model),
@@ -62,8 +62,8 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
   const isAlone = variant.searches.length === 1;
   const isKept = (entry: LedgerEntry) => {
     if (entry.kind === 'no run')
-      // Once one search has left a property undecided, another search's entry for it is only kept if it is a proof. A
-      // pass within a bound is dropped.
+      // If one search has visited all states and still left a property undecided, only a proof by another search
+      // overrules that. An entry that says that the property holds within some bound is dropped.
       return (
         isFullScope(entry.within) ||
         !scopes.some(({ kind, property }) => kind === 'undecided' && property === entry.property)
@@ -105,8 +105,8 @@ function restated(
     const isOfDeadlock = hasTrait(model.properties[entry.property], 'readsDeadlocks');
     entry = { ...entry, isShortest: entry.isShortest && !isOfDeadlock };
   }
-  // If only the horizon has cut off states, the scope needn't mention the constraint. After a checkpoint that is not
-  // known, because the constraint may have cut off states before the search was saved.
+  // If no state has violated the user's constraint, only the horizon has cut off states, so the scope needn't name the
+  // constraint. A search that has resumed from a checkpoint can't know that about its earlier states.
   const isKnown = model.time.horizon !== undefined && options.checkpoint === undefined;
   if ('within' in entry && entry.within.grid && isKnown && !hasLeftConstraint(model)) {
     const { constraint: _, ...within } = entry.within;
@@ -128,8 +128,8 @@ function onOwnGrid(
   outcome?: SearchOutcome,
 ): Ledger {
   let entry = onGrid(found, model);
-  // Drop the run that seems unable to reach its goal. Shortly before a horizon that Faultline has chosen, any goal is
-  // out of reach, so that run is no sign of a livelock.
+  // Drop the entry's trace of a run that was cut off before its liveness goal. Shortly before a horizon that Faultline
+  // has chosen, any goal is out of reach, so that run is no sign of a livelock.
   if ('notes' in entry && entry.notes?.cutOff && model.time.horizon !== undefined) {
     const cutOff = { ...entry.notes.cutOff, trace: undefined, stepsToBounds: undefined };
     entry = { ...entry, notes: { ...entry.notes, cutOff } };
@@ -205,8 +205,8 @@ export function needsCounts(search: ScheduledSearch): boolean {
   if (policy.stateCost === undefined || isProved || ledger.oddDelay) return false;
   const [plain, ...others] = variant.searches;
   if (others.length === 0) return true;
-  // If another search has explored the whole variant, its numbers of states are reported instead. The covering search
-  // is an exception, since it can't tell the result what keeps growing.
+  // If another search has explored the whole variant, the result reports that search's numbers of states. After a
+  // covering search, this search is still needed, because covering doesn't show which values keep growing.
   if (variant.isExplored && !others.some(({ outcome }) => outcome?.covering)) return false;
   if (variant.wantsPlainResult && plain!.state === 'running') return search === plain;
   const hasCounts = others.some((one) => one.outcome && one.policy.stateCost !== undefined);

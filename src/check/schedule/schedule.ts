@@ -264,8 +264,8 @@ export class Scheduler {
           this.#conclude(search, sliced.outcome(isCut ? 'statesMax' : undefined), 'finished');
           return;
         }
-        // A search that has found all its states keeps the turn, because its remaining work is bounded by its work so
-        // far.
+        // A search that has found all its states isn't interrupted for other searches. It only has to decide the
+        // properties, which takes work in proportion to what it has done already.
         const isFinishing = sliced.run?.search.ending !== undefined;
         if (isFinishing) this.#freeMemory(search);
         yield* this.#pause(search, sliced);

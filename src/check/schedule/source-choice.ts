@@ -56,8 +56,9 @@ export class SourceChoice {
   }
 
   /**
-   * The sets that contain a stimulus or timer of each growing run, as sorted indices. They include the minimal such
-   * sets.
+   * The sets of stimuli and timers whose budgets could stop the growth: each has at least one stimulus or timer of
+   * every run that has shown growth. A set is a sorted list of indices into `#sources`. The smallest such sets are
+   * included.
    */
   #hittingSets(): (readonly number[])[] {
     let sets: (readonly number[])[] = [[]];

@@ -177,8 +177,8 @@ export class Variant {
   }
 
   /**
-   * Whether a search has visited all states of this variant. All states within a bound suffice if that search can
-   * decide every open property.
+   * Whether some search has visited all states of this variant. A search with a bound, such as on the copies of a
+   * message, counts only if it can decide every property that is still open.
    */
   get isExplored(): boolean {
     return this.searches.some(
@@ -196,8 +196,9 @@ export class Variant {
   }
 
   /**
-   * Whether the searches of this variant have come to a real decision: a violation, or an end that neither rests on a
-   * bound that Faultline has chosen, nor leaves a property undecided within a bound on copies.
+   * Whether this variant is decided: it has a violation, or its searches have finished. Finishing doesn't count if it
+   * took a bound on runs that Faultline has chosen, or if a bound on the copies of a message has left a property
+   * undecided.
    */
   get isDecided(): boolean {
     const hasChosenBound = this.outcomes.some(({ bound }) => bound?.isChosen);

@@ -258,7 +258,7 @@ export const workLimits = {
     lateStart: 150_000_000,
     /**
      * Random walks get this much work to look beyond budgets, or beyond a high bound on runs, before the check passes.
-     * The limit is low, because few bugs are left there.
+     * That is little work, because few bugs need runs that long.
      */
     beyondHighBound: 500_000,
     /**

@@ -13,9 +13,9 @@ import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
 /**
- * The bounded search joins a plain search with ever more messages in flight, once the covering search is done with
- * safety or has taken long. `helperPolicy` in `provers.ts` adds the conditions that all helpers share. Its rule that no
- * prover of all states starts if a process's data keeps growing doesn't apply to this search, which has a bound.
+ * The bounded search joins a plain search with ever more messages in flight, once the covering search has decided the
+ * safety properties or has taken long. `helperPolicy` in `provers.ts` adds the conditions that all helpers share.
+ * Unlike the helpers that try to visit all states, this search also starts if a process's data keeps growing.
  */
 export const boundedPolicy = helperPolicy({
   name: 'bounded',

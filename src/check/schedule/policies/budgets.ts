@@ -50,8 +50,8 @@ function needsBudgets(ledger: CheckLedger): boolean {
   if (variants.some(isCutByStates)) return false;
   // If a search has covered all runs, or aging has decided the model, no budgets are needed.
   if (ledger.hasAllRuns || ledger.isDecidedByAging) return false;
-  // If the model is decided within a bound on copies, no budgets are needed. That bound leaves retries unlimited, which
-  // a budget for their timer wouldn't.
+  // No budgets are needed if the model is decided, even if only for a limited number of copies of each message. That
+  // result covers any number of retries, which a budget for the retry timer wouldn't.
   if (primary.timing === 'declared' && primary.isDecided) return false;
   // If the climb has shown that a value keeps growing, and no proof is expected, budgets are needed.
   if (variants.some(needsBound)) return true;

@@ -1,7 +1,7 @@
 /**
- * The policy of the search `cheapest`, which checks all runs with at most k timeouts and stimuli, and raises k. It
- * finds bugs that need more stimuli or timeouts than the budgets allow. In an untimed model, its bound also becomes the
- * scope of the verdict if the checks with budgets give no result. See ADR 31.
+ * The policy of the search `cheapest`, which checks all runs with at most k timeouts and stimuli, and raises k. A timed
+ * model counts ticks instead of timeouts. The search finds bugs in runs that are longer than the budgets allow. In an
+ * untimed model, its bound also becomes the scope of the verdict if the checks with budgets give no result. See ADR 31.
  */
 import type { CompletedBound } from '../../../searches/model-facts.ts';
 import { CheapestSearch } from '../../../searches/plain/cheapest.ts';

@@ -182,8 +182,8 @@ function wantsFindings(ledger: CheckLedger): boolean {
 function hasChosenLimit(ledger: CheckLedger): boolean {
   const { eventsMax, depthMax, mutant } = ledger.options;
   const aged = ledger.last('aging');
-  // Faultline has chosen no limit here if the user has set a bound, or if the model is a mutant or has got its budgets
-  // from an outer check.
+  // This check chooses no budgets or bound of its own if the user has set a bound, if the model is a mutant, or if an
+  // outer check has already chosen the budgets.
   if ((eventsMax ?? depthMax ?? mutant ?? ledger.settings.hasChosenBudgets) !== undefined)
     return false;
   if (ledger.passesInBudgets) return true;

@@ -53,8 +53,8 @@ export const gridsPolicy: SearchPolicy = {
   ...plainPolicy,
   dueOn: (ledger) => {
     const last = ledger.last(...directions);
-    // If an error has replaced the last grid, for example because aging merged too many times, the replacement starts
-    // now.
+    // If the search of the last grid has failed and a new variant replaces it, start that variant now. That happens,
+    // for example, if aging has treated stored times as equal that the code can tell apart.
     if (last !== undefined && last.first === undefined) return [last];
     if (ledger.searches.some(mayProve) || ledger.isFinal || ledger.oddDelay) return [];
     // If the properties hold within chosen budgets, no grid starts here: each check with budgets has tried its own
@@ -84,8 +84,8 @@ function nextGrid(ledger: CheckLedger): Variant | undefined {
     .sort((one, other) => costOf(ledger, one) - costOf(ledger, other));
   for (const direction of due) {
     const asked = direction === 'finer grid' ? names : unsuspected;
-    // A grid is skipped if it may check none of the unproved properties. But if all properties are decided, it still
-    // runs, because a chart may have an error at a moment that wasn't tried.
+    // Skip a grid if properties are unproved, but none of them is left for this grid to check. If all properties are
+    // decided, the grid still runs, because a chart may have an error at a moment that wasn't tried.
     const isNeedless = asked.length === 0 && names.length > 0;
     const model = isNeedless ? undefined : nextModels[direction](ledger, asked);
     if (model !== undefined) return furtherVariant(ledger, direction, model);

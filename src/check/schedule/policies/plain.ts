@@ -189,9 +189,10 @@ function goesOnAfterVerdicts(search: ScheduledSearch): boolean {
   if (ledger.error !== undefined) return maySoonReachError(search, ledger.error);
   const isOvertaken = ledger.isFinal && !variant.isOver;
   const isNamed = variant.isPrimary && (!variant.allowsHelpers || checkpoint !== undefined);
-  // If an option has asked for this very search, it goes on after others have decided the verdicts, until it gives up.
+  // If an option such as `search: 'breadth-first'` or `checkpoint` has asked for the plain search, it goes on after
+  // other searches have decided the verdicts, until it gives up.
   if (isOvertaken && isNamed && (timing === 'declared' || !agesFirst)) return !givesUp(variant);
-  // If the model reads the clock and other searches have decided it, `goesOnWithClocks` has the rules.
+  // If the model reads the clock and other searches have decided it, separate rules say if the plain search goes on.
   if (isOvertaken && timing !== 'declared') return goesOnWithClocks(search);
   // If zones have proved a model that the plain search probably can't finish, the plain search ends.
   if (isProved && !mayBeFinite(search)) return false;
@@ -225,8 +226,8 @@ function goesOnWithClocks(search: ScheduledSearch): boolean {
   // A caller with `agesFirst`, such as `faultline check`, doesn't report the states up to a horizon. So only aging goes
   // on, and only while it may soon find a shorter trace.
   if (agesFirst) return !isPrimary && maySoonShortenTrace(search);
-  // After a proof by zones, aging, or any plain search in a test, only goes on briefly to count its states. It ends at
-  // once if counters or a very long delay make these too many.
+  // Once zones have proved the model, the search with aging only goes on briefly, to count its states. In a test, so
+  // does the search up to the horizon. Both end at once if counters or a very long delay make the states too many.
   if (ledger.knows('all runs covered') && (endsAtProof || !isPrimary)) {
     const isHuge = ledger.fact('comparisons')?.hasCounters === true || ledger.reached.waitsLong;
     return !isHuge && work < (endsAtProof ? forCountsInTest : forCounts);

@@ -81,8 +81,8 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
     // one.
     if (canAddMoments(ledger)) return true;
     const wasHeldBack = ledger.model.protocol.constraint !== undefined && !ledger.hasAllStates;
-    // If zones have waited for the user's constraint, and it has cut off no run, they start now for a model with a
-    // counter or a long delay: they may turn the pass into a proof.
+    // With a user's constraint, zones wait for the result in ticks. If the constraint has cut off no run, they now
+    // start for a model with a counter or a long delay, because they may turn `holds in bounds` into a proof.
     return wasHeldBack && (hasCounter || reached.hasLongWait);
   }
   if (!primary.hasOpen(isZoneProperty)) return false;
@@ -96,7 +96,7 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
   if (hasCounter && primary.allowsHelpers && ledger.options.mutant === undefined) return true;
   // If a delay of a hundred ticks or more multiplies the states, zones start at once.
   if (primary.allowsHelpers && reached.waitsLong) return true;
-  // With a delay of fewer ticks, zones only start once the plain search is slow, since that delay may be the reason.
+  // With a delay of 20 to 99 ticks, zones only start once the plain search is slow, which that delay may have caused.
   return reached.hasLongWait && needsHelp(primary) && !favorsPlain(primary);
 }
 
