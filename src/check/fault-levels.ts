@@ -49,7 +49,8 @@ export interface FaultLevelOptions extends AsyncCheckOptions {
 
 /**
  * Checks a protocol without faults, then with at most one, then with at most two, and so on. It stops at the
- * first number of faults that violates a property, so you learn how few faults break the protocol.
+ * first number of faults that violates a property other than a known weakness, so you learn how few faults break the
+ * protocol. It also stops if a search is incomplete.
  *
  * The number limits the sum of all faults. Each kind also keeps its own budget. Repairs, such as a restart,
  * don't count.

@@ -65,7 +65,7 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
   // If ever more messages can be in flight, a search that stores each copy can't finish. So it doesn't get the extra
   // work with which a new prover shows how fast it is.
-  if (hasUnboundedMessages(variant)) return policy.stores === 'any number of copies';
+  if (hasUnboundedCopies(variant)) return policy.stores === 'any number of copies';
   return decidesAllOpen(search);
 }
 
@@ -83,7 +83,7 @@ function leadsBy(factor: number, { status, work, variant: { first } }: Scheduled
 function favorsCovering(variant: Variant): boolean {
   const covering = variant.running.find(({ policy }) => policy.stores === 'any number of copies');
   if (covering === undefined) return false;
-  if (hasUnboundedMessages(variant)) return true;
+  if (hasUnboundedCopies(variant)) return true;
   // In a finite model, the covering search may have as many states as the other searches. So it is only favored for a
   // while, and only if it can decide all open properties of a model that is too large for the plain search.
   return (
@@ -100,7 +100,7 @@ function statesMinOf({ searches }: Variant): number {
 }
 
 /** Whether ever more messages that are not obsolete can be in flight, so that no search can store every state. */
-export function hasUnboundedMessages({ model, searches, ledger }: Variant): boolean {
+export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolean {
   if (model.network.order !== 'unordered') return false;
   // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp all differ, so no
   // other search sees a loop that adds copies of one message.

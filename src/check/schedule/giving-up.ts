@@ -10,7 +10,7 @@ import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
 /** Whether the searches of a variant should stop working on its verdicts: they are done, out of work, or giving up. */
-export function isClosed(variant: Variant): boolean {
+export function isSettledOrGivesUp(variant: Variant): boolean {
   return isSettled(variant) || givesUp(variant);
 }
 

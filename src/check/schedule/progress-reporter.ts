@@ -45,7 +45,7 @@ export class ProgressReporter {
       ...source,
       ...sliced.progress(),
       ...(isInfinite && { remaining: undefined }),
-      bytes: bytesOf(this.#started),
+      bytes: bytesOfSearches(this.#started),
     };
   }
 
@@ -67,6 +67,6 @@ export class ProgressReporter {
 }
 
 /** The memory that some searches use together. */
-export function bytesOf(started: ReadonlyMap<ScheduledSearch, SlicedSearch>): number {
+export function bytesOfSearches(started: ReadonlyMap<ScheduledSearch, SlicedSearch>): number {
   return [...started.values()].reduce((sum, sliced) => sum + sliced.progress().bytes, 0);
 }

@@ -3,7 +3,7 @@ import { withAids } from '../aids.ts';
 import type { AidedOptions } from '../../searches/options.ts';
 import type { CheckLedger } from './check-ledger.ts';
 import { isAhead, isOnTrial, willReachLimit } from './estimates.ts';
-import { isClosed } from './giving-up.ts';
+import { isSettledOrGivesUp } from './giving-up.ts';
 import { growthIn, mayChooseBound, needsBound, triesBudgets } from './infinite-models.ts';
 import { favorsPlain, needsHelp } from './needs-help.ts';
 import {
@@ -11,7 +11,7 @@ import {
   shares,
   type ScheduledSearch,
   type SearchPolicy,
-  type Share,
+  type WorkShare,
 } from './search-policy.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
@@ -38,9 +38,10 @@ interface HelperPolicy extends Omit<SearchPolicy, 'dueOn' | 'share' | 'ends'> {
 }
 
 /**
- * Makes the policy of a helper. The helper starts when the plain search needs help and `isDue` agrees, but no prover of
- * all states starts if a process's data keeps growing. A new prover of all states briefly gets nearly all the work, to
- * show how fast it is. After that, its share depends on whether it is ahead of the other searches.
+ * Makes the policy of a helper, which starts when the plain search needs help and `isDue` agrees. No prover of all
+ * states starts if a process's data keeps growing and Faultline may bound the runs instead. A new prover may briefly
+ * get nearly all the work, to show how fast it is: see `isOnTrial`. After that, its share depends mainly on whether it
+ * is ahead of the other searches.
  */
 export function helperPolicy({
   allowsAging,
@@ -60,7 +61,7 @@ export function helperPolicy({
       }),
     share: shareOfProver,
     ends: (search) => {
-      if (!isUseful(search.variant) || isClosed(search.variant)) return true;
+      if (!isUseful(search.variant) || isSettledOrGivesUp(search.variant)) return true;
       const isHopeless = isFutile?.(search) === true || willReachLimit(search) || isOverdue(search);
       return isHopeless && !isOnTrial(search);
     },
@@ -73,7 +74,8 @@ export function variantsNeedingHelp(ledger: CheckLedger): readonly Variant[] {
   const newest = ledger.variants.at(-1)!;
   const current = new Set([ledger.primary, ledger.last('aging') ?? ledger.primary, newest]);
   return [...current].filter(
-    (variant) => variant.whyUnsearchable === undefined && needsHelp(variant) && !isClosed(variant),
+    (variant) =>
+      variant.whyUnsearchable === undefined && needsHelp(variant) && !isSettledOrGivesUp(variant),
   );
 }
 
@@ -92,7 +94,7 @@ function isOverdue({ variant, work }: ScheduledSearch): boolean {
 }
 
 /** The share of a search that may decide the open properties of its variant. */
-export function shareOfProver(search: ScheduledSearch): Share {
+export function shareOfProver(search: ScheduledSearch): WorkShare {
   const { variant } = search;
   if (isOnTrial(search)) return shares.lead;
   // If the variant is infinite, this search can only find a bug, so it runs in the background.

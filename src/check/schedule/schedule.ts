@@ -20,7 +20,7 @@ import { outcomeOf } from './check-outcome.ts';
 import { firstVariant, variantsAfter } from './create-variants.ts';
 import { isSettled } from './giving-up.ts';
 import { PolicyTable } from './policy-table.ts';
-import { bytesOf, ProgressReporter } from './progress-reporter.ts';
+import { bytesOfSearches, ProgressReporter } from './progress-reporter.ts';
 import {
   addOutcome,
   addTraces,
@@ -35,7 +35,7 @@ import {
   mayProve,
   ScheduledSearch,
   type SearchPolicy,
-  type Share,
+  type WorkShare,
 } from './search-policy.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
@@ -182,8 +182,8 @@ export class Scheduler {
   }
 
   /**
-   * The next search to end, if any: one whose policy ends it. Once the check is stopped, or only background searches
-   * are left, all searches end, the last row first.
+   * The next search to end, if any: one whose policy ends it. Once the check is stopped, or waits for none of the
+   * running searches, all of them end, in the reverse order of the table of policies.
    */
   #nextToEnd(): ScheduledSearch | undefined {
     const running = this.#running;
@@ -220,7 +220,7 @@ export class Scheduler {
     const keepsFavorite = finishing === undefined || favorite?.policy.keepsMemory?.(favorite);
     const spared = keepsFavorite === true ? [finishing, favorite] : [finishing];
     for (const search of byShare) {
-      if (spared.includes(search) || bytesOf(this.#started) <= bytesMax) continue;
+      if (spared.includes(search) || bytesOfSearches(this.#started) <= bytesMax) continue;
       const eviction = search.policy.evict?.(search, this.#started.get(search)!);
       if (eviction === undefined) this.#release(search, 'postponed');
       else this.#conclude(search, eviction.outcome, eviction.state);
@@ -396,7 +396,7 @@ export class Scheduler {
 }
 
 /** The share that the policy of a running search gives it now. Undefined if the search ends. */
-function shareOf(search: ScheduledSearch): Share | undefined {
+function shareOf(search: ScheduledSearch): WorkShare | undefined {
   const { policy, variant } = search;
   const lacksTick = variant.ledger.oddDelay !== undefined && policy.needsNoTick !== true;
   return lacksTick || policy.ends(search) ? undefined : policy.share(search);

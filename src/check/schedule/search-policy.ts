@@ -54,7 +54,7 @@ export interface SearchPolicy {
   /**
    * The share of the next turns that a running search gets. The schedule asks after every turn, unless `ends` is true.
    */
-  readonly share: (search: ScheduledSearch) => Share;
+  readonly share: (search: ScheduledSearch) => WorkShare;
   /** Whether a running search should be stopped, although it hasn't finished. */
   readonly ends: (search: ScheduledSearch) => boolean;
   /** Whether all searches of a variant should give up. Only the policy of the variant's first search is asked. */
@@ -78,7 +78,7 @@ interface Eviction {
 }
 
 /** How much of the work a running search gets. */
-export interface Share {
+export interface WorkShare {
   /** The running searches get work in proportion to their weights. */
   readonly weight: number;
   /** Whether the check waits for this search. The check ends once it waits for no search. */
@@ -102,7 +102,7 @@ export const shares = {
    * The share of a search that gets no work for now. It keeps its states, so that it can report them or go on later.
    */
   paused: { weight: 0, isAwaited: false },
-} satisfies Record<string, Share>;
+} satisfies Record<string, WorkShare>;
 
 /**
  * The record of one search on one variant: its share, its work and its findings. It remains after the search has ended.
@@ -117,7 +117,7 @@ export class ScheduledSearch {
    */
   state: 'running' | 'postponed' | 'finished' | 'abandoned' = 'running';
   /** The share of the work that the search's policy has last given it. Undefined if the policy ends the search. */
-  share: Share | undefined;
+  share: WorkShare | undefined;
   /** The work that the search has done in all its turns. `workOf` defines the unit. */
   work = 0;
   status: SearchStatus = { states: 0 };

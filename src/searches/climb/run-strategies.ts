@@ -12,7 +12,7 @@ import type { Disturbance, LinkedRun, CheckedRuns } from './checked-runs.ts';
 export interface RunStrategy {
   /** The seed from which each type of action gets its weight. */
   readonly seed: number;
-  /** The chance of a fault in each step. */
+  /** The chance that a step is a fault, if one is possible. */
   readonly faults: number;
   /** Whether the run delivers messages first when many are in flight. */
   readonly limitsBacklog: boolean;

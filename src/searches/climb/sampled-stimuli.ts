@@ -16,8 +16,9 @@ import { Random } from '../../base/random.ts';
  */
 const unsampledMax = 12;
 /**
- * Now and then, a state offers all its stimuli instead of a sample: once for each number of stimuli up to `lengthMax`,
- * and only while that adds at most `share` to the number of sampled stimuli.
+ * Now and then, a state offers its whole list of stimuli instead of a sample. This happens at most once for each
+ * length of the list, and never for a list longer than `lengthMax`. Together, the whole lists have at most `share`
+ * times as many stimuli as the samples so far.
  */
 const wholeLists = { lengthMax: 256, share: 1 / 3 };
 

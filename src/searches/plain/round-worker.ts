@@ -39,8 +39,8 @@ class OwnBuffers {
   readonly sink: Successors;
   readonly recent: RecentStates;
   /**
-   * The positions at which this thread writes next in the arrays of new states that all threads share. The WebAssembly
-   * function `arrive`, which records new states, reads and updates these positions.
+   * Where this thread records new states: the addresses of the shared array of new states and of a log, and the next
+   * free position in each. The WebAssembly function `arrive` reads all four, and advances the positions.
    */
   readonly part: Int32Array;
 

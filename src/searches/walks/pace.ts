@@ -174,16 +174,14 @@ const stimuliPerRoundMax = { cutOff: 4, others: 2 };
  * up all terms. A round instead allows only a few timeouts and stimuli, and lets their effects settle. So a run gets
  * through many different histories:
  *
- * - One timer may change the state of a process. Timers that only send again fire once, and each message arrives once
- *   per round.
- * - A split cuts off the first process that acted, with a few others. Stimuli arrive only then, so the two sides
- *   diverge.
- * - That process is the *outsider*. Usually, its timer fires in a whole network, and a timer of the other side in a
- *   split one. So the outsider returns again and again with its old data, before or after it has caught up with the
- *   others.
+ * - In each round, at most one timeout changes the state of a process. Each other timer, such as a heartbeat, fires at
+ *   most once, and each message arrives at most once.
+ * - Every split cuts off the *outsider*, the first process that had a timeout or a stimulus, and perhaps a few others.
+ *   Except at the start of a run, stimuli arrive only during a split, so the two sides diverge.
+ * - Usually, the timeout that changes a state goes to the outsider while the network is whole, and to the other side
+ *   while it is split. So the outsider returns again and again with its old data, before or after it has caught up.
  * - Few rounds have faults.
- * - A run opens calmly: stimuli also arrive before the first timeout, which comes last. So a protocol can succeed at
- *   once.
+ * - A run starts with stimuli and messages, and timers are unlikely at first. So a protocol can succeed at once.
  *
  * Invariants:
  *

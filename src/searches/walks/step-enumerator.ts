@@ -27,7 +27,7 @@ export interface RunStep {
   readonly id: number | undefined;
   /** The state after the step. */
   readonly slots: Int32Array;
-  /** The process that the step affects. Undefined for ticks and partitions. */
+  /** The process that the step affects. Undefined for a tick, and for the start or end of a partition. */
   readonly process: ProcessTable | undefined;
   /** The state of the affected process before the step. */
   readonly local: ProcessState | undefined;

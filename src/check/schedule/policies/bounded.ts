@@ -7,7 +7,7 @@ import type { Property } from '../../../protocol/property.ts';
 import { whyNotCovering } from '../../../searches/covering/adapter.ts';
 import { BoundedSearch } from '../../../searches/covering/bounded.ts';
 import { askingOnly } from '../../../searches/sliced-search.ts';
-import { hasUnboundedMessages } from '../estimates.ts';
+import { hasUnboundedCopies } from '../estimates.ts';
 import { helperPolicy, optionsWithInference } from '../provers.ts';
 import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
@@ -25,7 +25,7 @@ export const boundedPolicy = helperPolicy({
   allowsAging: true,
   dropsObsolete: true,
   isDue: (variant) =>
-    hasUnboundedMessages(variant) &&
+    hasUnboundedCopies(variant) &&
     !waitsForCovering(variant) &&
     variant.hasOpen(isBeyondCovering) &&
     whyNotCovering(variant.model, variant.options) === undefined,

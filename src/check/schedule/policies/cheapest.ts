@@ -7,7 +7,7 @@ import type { CompletedBound } from '../../../searches/model-facts.ts';
 import { CheapestSearch } from '../../../searches/plain/cheapest.ts';
 import { withAids } from '../../aids.ts';
 import { leastBound } from '../../ledger.ts';
-import { isClosed } from '../giving-up.ts';
+import { isSettledOrGivesUp } from '../giving-up.ts';
 import { endsAtBound, mayChooseBound, needsBound, triesBudgets } from '../infinite-models.ts';
 import { wantsAnyCounterexample } from '../needs-help.ts';
 import { variantsNeedingHelp } from '../provers.ts';
@@ -62,7 +62,7 @@ export const cheapestPolicy: SearchPolicy = {
     if (variant.model.time.timeouts !== 'timed' && hasFinalBound(search)) return shares.paused;
     return endsAtBound(variant) ? shares.full : shares.background;
   },
-  ends: ({ variant }) => isClosed(variant),
+  ends: ({ variant }) => isSettledOrGivesUp(variant),
 };
 
 /**

@@ -2,7 +2,7 @@
 import { isCoverable } from '../../../engine/system/unbounded-messages.ts';
 import { CoveringSearches, whyNotCovering } from '../../../searches/covering/adapter.ts';
 import { resultsFrom } from '../../ledger.ts';
-import { hasUnboundedMessages } from '../estimates.ts';
+import { hasUnboundedCopies } from '../estimates.ts';
 import { hasMessages, helperPolicy } from '../provers.ts';
 
 /**
@@ -21,7 +21,7 @@ export const coveringPolicy = helperPolicy({
   // just as many states.
   isFutile: (search) =>
     search.variant.limit === 'statesMax' &&
-    !hasUnboundedMessages(search.variant) &&
+    !hasUnboundedCopies(search.variant) &&
     !search.knows('unbounded messages'),
   start: (variant) => {
     const { model, options, ledger } = variant;

@@ -3,7 +3,7 @@ import type { EarlyTrace } from '../../../searches/sliced-search.ts';
 import { SymbolicSearch } from '../../../searches/symbolic/adapter.ts';
 import { withAids } from '../../aids.ts';
 import { ofKind } from '../../ledger.ts';
-import { hasUnboundedMessages } from '../estimates.ts';
+import { hasUnboundedCopies } from '../estimates.ts';
 import { exceedsCallersWork } from '../giving-up.ts';
 import { helperPolicy } from '../provers.ts';
 import {
@@ -27,7 +27,7 @@ const asHelper = helperPolicy({
     variant.model.processes.length > 1 &&
     variant.options.statesMax === undefined &&
     !variant.first!.knows('unbounded messages'),
-  isFutile: ({ variant }) => hasUnboundedMessages(variant),
+  isFutile: ({ variant }) => hasUnboundedCopies(variant),
   start: (variant) => {
     const { model, options } = variant;
     // The slices of the symbolic search must not depend on the clock, so its `isPauseDue` always returns false. The
@@ -64,7 +64,7 @@ export const symbolicAlonePolicy: SearchPolicy = {
  */
 function isCountUseful({ variant }: ScheduledSearch): boolean {
   const isPlainAwaited = variant.first!.state === 'running' && variant.wantsPlainResult;
-  return isPlainAwaited && !hasUnboundedMessages(variant) && !exceedsCallersWork(variant);
+  return isPlainAwaited && !hasUnboundedCopies(variant) && !exceedsCallersWork(variant);
 }
 
 /** The shortest traces that the searches of a variant have found. The symbolic search needn't look for these again. */

@@ -4,7 +4,7 @@ import { WalkSearch } from '../../../searches/walks/adapter.ts';
 import { leastBound } from '../../ledger.ts';
 import type { CheckLedger } from '../check-ledger.ts';
 import { isEndInSight } from '../estimates.ts';
-import { isClosed } from '../giving-up.ts';
+import { isSettledOrGivesUp } from '../giving-up.ts';
 import { endsAtBound, needsBound, triesBudgets } from '../infinite-models.ts';
 import { favorsPlain, wantsAnyCounterexample } from '../needs-help.ts';
 import { variantsNeedingHelp } from '../provers.ts';
@@ -59,7 +59,7 @@ export const walksPolicy: SearchPolicy = {
     return { weight: weightWithoutHope, isAwaited: false };
   },
   ends: ({ variant, status, work }) => {
-    if (isClosed(variant)) return true;
+    if (isSettledOrGivesUp(variant)) return true;
     if (status.hasFinding === true || endsAtBound(variant)) return false;
     return areLastResort(variant) && work >= variant.work / lastResortParts;
   },
