@@ -12,7 +12,6 @@ export const redirects: Readonly<Record<string, string>> = {
   'guide/services.html': 'guide/model-your-code.html#ready-made-services',
   'guide/state-logs.html': 'reference/logs.html#logs-of-states',
   'reference/exports.html': 'reference/formats.html',
-  'reference/json.html': 'reference/formats.html#json-output',
   'reference/verdict-cases.html': 'reference/verdicts.html#what-does-a-green-result-cover',
 };
 
