@@ -41,13 +41,16 @@ export function isAhead(search: ScheduledSearch): boolean {
   const symbolic = running.find((one) => one.policy.stores === 'sets of states');
   // If the symbolic search has found all states, it only has to decide the properties, so it alone counts as likely to
   // give the result.
+  // This decides in `check three-phase-commit --size full --json --search auto`.
   if (symbolic?.status.hasVerdicts === true) return search === symbolic;
   // If there are too many messages in flight to store each copy, only the covering or the bounded search is likely to
   // give the result.
+  // This decides in `check specs/examples/retries/slots.ts`.
   if (favorsCovering(variant)) return policy.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
   // If the symbolic search is far faster than the plain search, it is ahead. The deepest search that uses a reduction
   // stays ahead beside it: each of its states stands for an unknown number of others, so the two can't be compared.
+  // This decides in `check specs/examples/growing/read-index.ts --fixed`.
   if (symbolic !== undefined && leadsBy(symbolicLeadFactor, symbolic))
     return search === symbolic || (search === deepest && deepest !== variant.first);
   return search === (deepest ?? symbolic ?? search);
@@ -65,6 +68,7 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
   // If ever more messages can be in flight, a search that stores each copy can't finish. So it doesn't get the extra
   // work with which a new prover shows how fast it is.
+  // This decides in `check specs/examples/retries/slots.ts`.
   if (hasUnboundedCopies(variant)) return policy.stores === 'any number of copies';
   return decidesAllOpen(search);
 }
@@ -104,6 +108,7 @@ export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolea
   if (model.network.order !== 'unordered') return false;
   // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp all differ, so no
   // other search sees a loop that adds copies of one message.
+  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
     return true;
   // Ask the search that drops obsolete messages, if there is one: it may be finite although the plain search is not.

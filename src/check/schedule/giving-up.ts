@@ -47,6 +47,7 @@ export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) =>
   if (first!.state === 'abandoned' && running.length === 0) return true;
   // If something keeps growing, the variant doesn't give up here. Faultline will check it with budgets or a bound on
   // runs, and those searches have their own limits on work.
+  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (mayChooseBound(variant)) return false;
   if (work < workLimits.clocks.unlikely) return false;
   // If a search is half done, the variant goes on, because giving up now would waste more work than it saves.

@@ -56,6 +56,7 @@ export function helperPolicy({
       variantsNeedingHelp(ledger).filter((variant) => {
         if (!allowsAging && !variant.isPrimary) return false;
         // A prover of all states doesn't start if the data of a process keeps growing, because it could never finish.
+        // This decides in `check specs/examples/growing/election.ts`.
         if (rest.proves === 'all states' && hasGrowingData(variant)) return false;
         return isUseful(variant) && isDue(variant);
       }),
@@ -98,9 +99,11 @@ export function shareOfProver(search: ScheduledSearch): WorkShare {
   const { variant } = search;
   if (isOnTrial(search)) return shares.lead;
   // If the variant is infinite, this search can only find a bug, so it runs in the background.
+  // This decides in `check specs/examples/growing/election.ts`.
   if (needsBound(variant)) return shares.background;
   // If checks with budgets are under way, the search up to the horizon runs in the background: they cover more time, so
   // they will give the result.
+  // This decides in `check specs/examples/thresholds/backup-retention.js --fixed`.
   if (isSurpassedByBudgets(variant)) return shares.background;
   const isFavorite = favorsPlain(variant) ? search === variant.first : isAhead(search);
   const { weight } = isFavorite ? shares.full : shares.trailing;
@@ -118,6 +121,7 @@ function isSurpassedByBudgets({ timing, ledger }: Variant): boolean {
  */
 function isSecondChoice({ timing, ledger }: Variant): boolean {
   // If a delay of the model outlasts the horizon, that horizon is too short to pass, so aging is preferred.
+  // This decides in `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
   if (ledger.outlastsHorizon) return timing === 'horizon';
   // If no delay outlasts the horizon, the search up to the horizon is preferred to aging, because the library and
   // `--json` report its number of states. With `agesFirst`, neither is preferred.

@@ -38,6 +38,7 @@ export const cheapestPolicy: SearchPolicy = {
   dropsObsolete: true,
   dueOn: (ledger) => {
     // While the checks with budgets are at work, `cheapest` waits: their result is stronger, and may make it needless.
+    // This decides in `check specs/examples/growing/election.ts`.
     if (triesBudgets(ledger)) return [];
     return variantsNeedingHelp(ledger).filter(
       (variant) =>
@@ -57,8 +58,10 @@ export const cheapestPolicy: SearchPolicy = {
     // While `cheapest` is shortening a counterexample, it gets a full share.
     if (status.hasFinding === true) return shares.full;
     // If its bound won't be the scope of the verdict, `cheapest` only looks for bugs, and pauses after some work.
+    // This decides in `check specs/examples/durations/rpcx-dead-lease.js --fixed`.
     if (hasLookedForBugs(search)) return shares.paused;
     // In an untimed model, `cheapest` pauses once its bound is as high as it will get.
+    // This decides in `check specs/examples/growing/abp.ts --fixed`.
     if (variant.model.time.timeouts !== 'timed' && hasFinalBound(search)) return shares.paused;
     return endsAtBound(variant) ? shares.full : shares.background;
   },
@@ -95,6 +98,7 @@ function hasFinalBound(search: ScheduledSearch): boolean {
     ({ name, verdict }) => verdict === 'unknown' && open.includes(name),
   );
   // If the verdict would be `unknown` with this bound, `cheapest` goes on until a better verdict is out of reach.
+  // This decides in `check specs/examples/growing/stale-promise.ts`.
   if ((bound.max < least || leavesOpen) && !hasOtherPass) return givesUpOnPass(search, completed);
   // If the next bound would have more states than a caller such as `mutate` allows, `cheapest` stops at this one.
   const callersStatesMax = ledger.options.statesMax ?? Infinity;

@@ -31,6 +31,7 @@ export const longWalksPolicy: SearchPolicy = {
     if (status.hasFinding === true) return shares.lead;
     // While the checks with budgets are at work, the walks run in the background, because those checks may cover all
     // time.
+    // This decides in `check specs/examples/thresholds/backup-retention.js --fixed`.
     if (triesBudgets(variant.ledger)) return shares.background;
     return shares.full;
   },

@@ -51,10 +51,12 @@ export const walksPolicy: SearchPolicy = {
     // While the walks are shortening a counterexample, they get a full share.
     if (status.hasFinding === true) return shares.full;
     // If the result will rest on budgets or a bound, the check waits until the walks have looked beyond that limit.
+    // This decides in `check specs/examples/growing/election.ts`.
     if (endsAtBound(variant))
       return (status.ownWork ?? 0) < workBeyondBound(variant.ledger) ? shares.full : shares.paused;
     if (areLastResort(variant)) return shares.full;
     // If a prover will probably finish, the walks only run in the background.
+    // This decides in `check specs/examples/retries/slots.ts --fixed`.
     if (favorsPlain(variant) || isEndInSight(variant)) return shares.background;
     return { weight: weightWithoutHope, isAwaited: false };
   },
