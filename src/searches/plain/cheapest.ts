@@ -280,7 +280,6 @@ export class CheapestSearch implements SlicedSearch {
       states: this.#search.run.search.store.count,
       hasFinding: this.#isShortening,
       hasVerdicts: this.#isShortening || this.#completed !== undefined,
-      isPromising: this.#search.run.search.ending !== undefined && this.#outcome === undefined,
       ownWork: this.#roundedWork,
     };
   }

@@ -9,12 +9,10 @@ import { BoundedSearch } from '../../../searches/covering/bounded.ts';
 import { askingOnly } from '../../../searches/sliced-search.ts';
 import { hasUnboundedCopies } from '../estimates.ts';
 import { helperPolicy, optionsWithInference } from '../provers.ts';
-import type { Variant } from '../variant.ts';
-import { workLimits } from '../work-limits.ts';
 
 /**
- * The bounded search joins a plain search with ever more messages in flight, once the covering search has decided the
- * safety properties or has taken long. `helperPolicy` in `provers.ts` adds the conditions that all helpers share.
+ * The bounded search joins a plain search with ever more messages in flight, if a property is open that covering can't
+ * decide. `helperPolicy` in `provers.ts` adds the conditions that all helpers share.
  * Unlike the helpers that try to visit all states, this search also starts if a process's data keeps growing.
  */
 export const boundedPolicy = helperPolicy({
@@ -26,7 +24,6 @@ export const boundedPolicy = helperPolicy({
   dropsObsolete: true,
   isDue: (variant) =>
     hasUnboundedCopies(variant) &&
-    !waitsForCovering(variant) &&
     variant.hasOpen(isBeyondCovering) &&
     whyNotCovering(variant.model, variant.options) === undefined,
   start: (variant) => {
@@ -40,13 +37,4 @@ export const boundedPolicy = helperPolicy({
 
 function isBeyondCovering(property: Property): boolean {
   return !isCoverable(property);
-}
-
-/**
- * Whether the bounded search should wait, because the covering search is still at work on a safety property and hasn't
- * taken long. A violation of that property would end the check.
- */
-function waitsForCovering(variant: Variant): boolean {
-  const isCovering = variant.running.some(({ policy }) => policy.stores === 'any number of copies');
-  return isCovering && variant.work < workLimits.long && variant.hasOpen(isCoverable);
 }

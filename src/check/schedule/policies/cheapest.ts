@@ -14,10 +14,7 @@ import { variantsNeedingHelp } from '../provers.ts';
 import { shares, type ScheduledSearch, type SearchPolicy } from '../search-policy.ts';
 import { overrunFactor, workLimits } from '../work-limits.ts';
 
-/**
- * A bound on runs gets little further work once it is this many times the minimum for `holds in bounds`. A bound that
- * is this many times below that minimum counts as hopeless.
- */
+/** A bound on runs gets little further work once it is this many times the minimum for `holds in bounds`. */
 const ampleFactor = 3;
 /**
  * A bound on runs is nearly high enough for `holds in bounds` if adding 1, or multiplying by this factor, makes it so.
@@ -112,13 +109,10 @@ function hasFinalBound(search: ScheduledSearch): boolean {
  * `holds in bounds` would take too much work. It gets the most work if the next bound would be high enough.
  */
 function givesUpOnPass(search: ScheduledSearch, completed: CompletedBound): boolean {
-  const { passing, tooLow, nearlyPassing } = workLimits.cheapest;
-  const { ownWork = 0, isPromising } = search.status;
+  const { tooLow, nearlyPassing } = workLimits.cheapest;
+  const { ownWork = 0 } = search.status;
   const { max, counts } = completed.bound;
   const least = leastBound(counts);
-  // If the bound is far below the minimum for `holds in bounds`, `cheapest` gives up early. It goes on if it has
-  // already found all states of the next bound, and only has to decide the properties there.
-  if (max * ampleFactor < least && isPromising !== true && ownWork >= passing) return true;
   if (ownWork < tooLow) return false;
   const isNear =
     Math.max(max + 1, nearFactor * max) >= least && nextStates(search, completed) < statesMax;

@@ -26,9 +26,7 @@ export const longWalksPolicy: SearchPolicy = {
     const horizon = Math.min(Math.ceil(horizonFor(model, reached.longestWait!.ticks)), horizonMax);
     return [furtherVariant(ledger, 'sampled', { ...model, time: { ...model.time, horizon } })];
   },
-  share: ({ variant, status }) => {
-    // While the walks are shortening a counterexample, they get nearly all the work, because that trace has many ticks.
-    if (status.hasFinding === true) return shares.lead;
+  share: ({ variant }) => {
     // While the checks with budgets are at work, the walks run in the background, because those checks may cover all
     // time.
     // This decides in `check specs/examples/thresholds/backup-retention.js --fixed`.
@@ -38,8 +36,6 @@ export const longWalksPolicy: SearchPolicy = {
   ends: ({ variant, status, work }) => {
     const { ledger } = variant;
     if (ledger.isFinal || variant.isOver) return true;
-    // If aging has decided the model, it has covered all time, so the walks end.
-    if (ledger.last('aging')!.isDecided) return true;
     if (status.hasFinding === true || triesBudgets(ledger)) return false;
     return work >= workLimits.walks[ledger.passesInBudgets ? 'beyondHighBound' : 'beyondHorizon'];
   },

@@ -17,14 +17,7 @@ import { leastBound } from '../../ledger.ts';
 import { failedStart } from '../../machine/findings.ts';
 import { isFailedStart } from '../../machine/thrown-errors.ts';
 import type { CheckLedger } from '../check-ledger.ts';
-import {
-  bytesMaxOf,
-  canVisitAll,
-  isEndInSight,
-  isHalfDone,
-  levelsOf,
-  willReachLimit,
-} from '../estimates.ts';
+import { bytesMaxOf, canVisitAll, isEndInSight, isHalfDone, levelsOf } from '../estimates.ts';
 import {
   givesUp,
   hasHadItsWork,
@@ -75,9 +68,6 @@ export const plainPolicy: SearchPolicy = {
   ends: (search) => {
     const { variant } = search;
     if (isSettled(variant)) return !goesOnAfterVerdicts(search);
-    // If a limit has ended another search that had about as many states or fewer, the plain search would reach that
-    // limit, too. So it ends, unless the caller wants its result.
-    if (!variant.wantsPlainResult && willReachLimit(search)) return true;
     return givesUp(variant);
   },
   givesUpOn: (variant) => {
@@ -142,9 +132,6 @@ function mayFindMutation({ variant }: ScheduledSearch): boolean {
 /** Whether the search up to the default horizon can add nothing to what other searches have found. */
 function isHorizonUseless(variant: Variant): boolean {
   const { ledger, running } = variant;
-  // If aging has decided the model for all time, and the caller reports aging's number of states, the horizon adds
-  // nothing.
-  if (ledger.options.agesFirst === true && ledger.isDecidedByAging) return true;
   if (!ledger.outlastsHorizon || !mayGiveUpEarly(variant) || running.some(isHalfDone)) return false;
   // The horizon is too short to pass. So its search adds nothing if another search, such as zones, has already given a
   // pass that covers every moment.
@@ -166,8 +153,6 @@ function workMaxUpToHorizon(variant: Variant): number {
   // If a delay outlasts the default horizon, that horizon is too short to pass, so its search gives up early.
   // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (ledger.outlastsHorizon) return unlikely;
-  // If every property looks like a livelock in random runs, no horizon would give a pass, so the search gives up early.
-  if (ledger.fact('followed waits')?.areAllLivelocks === true) return unlikely;
   // If a delay has far too many ticks, or a process's data keeps growing, the search up to the horizon gives up early.
   // This decides in `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
   if (hasTooManyTicks(ledger) || growth?.isOfMessages === false) return unlikely;
@@ -290,8 +275,6 @@ function mayGiveWantedResult(search: ScheduledSearch): boolean {
   // This decides in `model-tests/specs/mutations.slow.test.ts`.
   if (needsBound(variant) && (isRefuted || !mayHaveCeiling(ledger)))
     return work * (factor ?? Infinity) < workLimits.long || work < workLimits.plain.alone;
-  // If a delay of very many ticks multiplies the states, and the plain search already needs help, it ends.
-  if (!variant.isOver && ledger.reached.waitsLong && needsHelp(variant)) return false;
   const mayFinish = canVisitAll(search);
   if (mayFinish && !(growthIn(variant) && isRefuted)) return true;
   // If the plain search wouldn't stop at any known violation, it could only find another by luck, so its work is

@@ -11,7 +11,6 @@ import { missesMoments } from '../../outcome-entries.ts';
 import { hasManyTicks, resultsFrom } from '../../ledger.ts';
 import type { CheckLedger } from '../check-ledger.ts';
 import { allowsZones, furtherVariant } from '../create-variants.ts';
-import { mayChooseBound } from '../infinite-models.ts';
 import { favorsPlain, needsHelp } from '../needs-help.ts';
 import { mayProve, shares, type ScheduledSearch, type SearchPolicy } from '../search-policy.ts';
 import { workLimits } from '../work-limits.ts';
@@ -92,9 +91,6 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
   // If a low `statesMax` has ended the plain search before zones could join it, they still start for a very long delay.
   if (!primary.searches.some(mayProve))
     return primary.first?.limit === 'statesMax' && primary.allowsHelpers && reached.waitsLong;
-  // If something keeps growing, zones start only if it is a process's data, such as a counter. They can't handle ever
-  // more messages.
-  if (mayChooseBound(primary)) return hasCounter;
   // If a counter will probably turn out to keep growing, zones start without waiting for the climb to confirm that.
   // This decides in `check specs/examples/growing/election.ts`.
   if (hasCounter && primary.allowsHelpers && ledger.options.mutant === undefined) return true;
