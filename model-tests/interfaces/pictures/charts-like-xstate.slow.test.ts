@@ -103,7 +103,8 @@ function stateAt(root: State, path: string): State {
 /** Adds the lines of a picture to its states. */
 function joined({ root, paths, lines }: Read): State {
   for (const { from, to, label } of lines) {
-    const [source = '', target = ''] = [paths.get(from), paths.get(to)];
+    const source = paths.get(from) ?? '';
+    const target = paths.get(to) ?? '';
     const state = stateAt(root, source);
     const [event, ...more] = label;
     if (event === undefined) {

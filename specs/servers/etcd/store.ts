@@ -66,7 +66,8 @@ const targetOf = (comparison: Partial<api.KeyValue>) =>
   compareTargets.find((name) => comparison[name] !== undefined) ?? 'createRevision';
 
 function isTrue(comparison: api.Compare, actual: Omit<api.KeyValue, 'key'>): boolean {
-  const [field, { result = '=' }] = [targetOf(comparison), comparison];
+  const field = targetOf(comparison);
+  const { result = '=' } = comparison;
   if (result === '=' || result === '!=')
     return (comparedIn(field, actual) === comparedIn(field, comparison)) === (result === '=');
   const order = orderIn(field, actual, comparison);

@@ -279,7 +279,8 @@ function acrossElements(
   { lanes, isIllustration }: Spacetime,
 ): readonly SvgElement[] {
   if (isIllustration) return [];
-  const [first = 0, last = 0] = [lanes[0]?.x, lanes.at(-1)?.x];
+  const first = lanes[0]?.x ?? 0;
+  const last = lanes.at(-1)?.x ?? 0;
   const box = { x: label.x - 8, y: label.y - 2, width: label.width + 16, height: label.height + 4 };
   return [
     element('line', { class: 'across', x1: first - 12, y1: y, x2: last + 12, y2: y }),
