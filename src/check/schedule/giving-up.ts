@@ -2,8 +2,7 @@
  * Decides when all searches of a variant end together: because the variant needs no more work, or because further work
  * is unlikely to give a result.
  */
-import { bytesMaxOf, isAhead, isEndInSight, isHalfDone, levelsOf } from './estimates.ts';
-import { mayChooseBound } from './infinite-models.ts';
+import { bytesMaxOf, isAhead, isEndInSight, levelsOf } from './estimates.ts';
 import { needsHelp } from './needs-help.ts';
 import type { CheckLedger } from './check-ledger.ts';
 import type { Variant } from './variant.ts';
@@ -38,20 +37,14 @@ export function givesUp(variant: Variant): boolean {
 }
 
 /**
- * Whether the searches of a variant should give up, because they have used up their work and none is half done.
+ * Whether the searches of a variant should give up, because they have used up their work.
  *
  * @param workMaxOf - Gives the work that the variant may have.
  */
 export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) => number): boolean {
   const { first, running, work, ledger } = variant;
   if (first!.state === 'abandoned' && running.length === 0) return true;
-  // If something keeps growing, the variant doesn't give up here. Faultline will check it with budgets or a bound on
-  // runs, and those searches have their own limits on work.
-  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
-  if (mayChooseBound(variant)) return false;
   if (work < workLimits.clocks.unlikely) return false;
-  // If a search is half done, the variant goes on, because giving up now would waste more work than it saves.
-  if (running.some(isHalfDone)) return false;
   const workMax = workMaxOf(variant);
   if (work >= workMax) return true;
   // A variant may give up early if the model has a very long delay. Each tick of that delay adds a level to the

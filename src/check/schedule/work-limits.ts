@@ -106,12 +106,12 @@ export const workLimits = {
     horizonBeforeGrowth: 1_500_000,
     /**
      * Aging, or the search up to the horizon, gives up after this much work if it has little hope of a result, as when
-     * a timeout has far too many ticks. A search that is half done goes on.
+     * a timeout has far too many ticks.
      */
     unlikely: 3_000_000,
     /**
      * Aging, or the search up to the horizon, gives up after this much work even if nothing speaks against a result, so
-     * that the check ends. A search that is half done goes on.
+     * that the check ends.
      */
     likely: 30_000_000,
   },
