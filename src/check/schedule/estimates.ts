@@ -65,6 +65,8 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   const { policy, work, variant } = search;
   if (search === variant.first || policy.proves !== 'all states') return false;
   const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
+  // A prover's trial ends after a fixed amount of work. The symbolic search gets more if it is far ahead.
+  // This decides in `check specs/examples/growing/abp.ts --fixed`.
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
   // If ever more messages can be in flight, a search that stores each copy can't finish. So it doesn't get the extra
   // work with which a new prover shows how fast it is.
@@ -105,6 +107,8 @@ function statesMinOf({ searches }: Variant): number {
 
 /** Whether ever more messages that are not obsolete can be in flight, so that no search can store every state. */
 export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolean {
+  // Copies of a message can only be counted if the network keeps no order.
+  // This decides in `check specs/examples/retries/raft-two-terms.ts --fixed`.
   if (model.network.order !== 'unordered') return false;
   // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp all differ, so no
   // other search sees a loop that adds copies of one message.

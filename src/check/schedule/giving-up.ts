@@ -44,6 +44,8 @@ export function givesUp(variant: Variant): boolean {
 export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) => number): boolean {
   const { first, running, work, ledger } = variant;
   if (first!.state === 'abandoned' && running.length === 0) return true;
+  // Even a variant with little hope of a result gets some work, in which it may find a bug.
+  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js`.
   if (work < workLimits.clocks.unlikely) return false;
   const workMax = workMaxOf(variant);
   if (work >= workMax) return true;
@@ -63,6 +65,8 @@ function isWaitTooLong(variant: Variant, workMax: number): boolean {
   const ticksLeft = Math.max(0, ledger.reached.longestWait!.ticks - levels.length);
   const statesPerTick = (levels.at(-1) ?? 0) - (levels.at(-2) ?? 0);
   const factor = 1 + (ticksLeft * statesPerTick) / plain.status.states;
+  // If the variant's work is limited, the delay is too long if the plain search alone would need twice that work.
+  // This decides in `model-tests/searches/zones/undecided.long.test.ts`.
   if (workMax < Infinity) return running.length === 1 && factor * plain.work > 2 * workMax;
   const fits = factor * plain.progress.bytes < bytesMaxOf(variant);
   const hasRival = !isAhead(plain) && isEndInSight(variant);

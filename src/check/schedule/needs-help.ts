@@ -80,6 +80,8 @@ export function favorsPlain({ first, wantsPlainResult }: Variant): boolean {
 
 /** Whether the model of a plain search seems infinite, or is predicted to have far more states than fit into memory. */
 export function seemsTooLarge(plain: ScheduledSearch): boolean {
+  // A model that keeps growing is too large, whatever the estimate of its remaining states says.
+  // This decides in `model-tests/specs/mutations.slow.test.ts`.
   if (seemsInfinite(plain)) return true;
   const { remaining: { min = 0 } = {}, bytes, distinct } = plain.progress;
   // An infinite estimate of the remaining states is ignored. It only means that the number of states per depth still

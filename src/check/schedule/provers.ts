@@ -54,6 +54,8 @@ export function helperPolicy({
     ...rest,
     dueOn: (ledger) =>
       variantsNeedingHelp(ledger).filter((variant) => {
+        // A helper that doesn't support aging only joins the search of the user's own model.
+        // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
         if (!allowsAging && !variant.isPrimary) return false;
         // A prover of all states doesn't start if the data of a process keeps growing, because it could never finish.
         // This decides in `check specs/examples/growing/election.ts`.
@@ -97,6 +99,8 @@ function isOverdue({ variant, work }: ScheduledSearch): boolean {
 /** The share of a search that may decide the open properties of its variant. */
 export function shareOfProver(search: ScheduledSearch): WorkShare {
   const { variant } = search;
+  // A new prover gets nearly all the work for a while, to show how fast it is.
+  // This decides in `check specs/examples/retries/slots.ts`.
   if (isOnTrial(search)) return shares.lead;
   // If the variant is infinite, this search can only find a bug, so it runs in the background.
   // This decides in `check specs/examples/growing/election.ts`.

@@ -74,9 +74,13 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
   const { ownWork = 0 } = search.status;
   const completed = search.fact('completed budgets');
   const callersMax = ledger.settings.workMax ?? Infinity;
+  // Until some budgets give a pass, the checks go on up to a fixed amount of work.
+  // This decides in `check specs/examples/growing/election.ts`.
   if (completed?.isPassing !== true) return ownWork < Math.min(untilPass, callersMax);
   const nextFits = (workMax: number) =>
     completed.nextWork < Math.min(workMax, callersMax) && ownWork < overrunFactor * workMax;
+  // After a pass, the budgets rise only while the next check is expected to be cheap.
+  // This decides in `check specs/examples/growing/abp.ts --fixed`.
   if (nextFits(afterPass)) return true;
   const isMissed = (name: string) => !completed.reached().has(name);
   // If another search has taken a transition that no run within the budgets takes, a higher budget may show a bug, so

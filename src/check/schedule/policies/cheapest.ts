@@ -72,6 +72,8 @@ export const cheapestPolicy: SearchPolicy = {
 function hasLookedForBugs({ variant: { ledger }, status }: ScheduledSearch): boolean {
   const { ample, passing, tooLow } = workLimits.cheapest;
   const { ownWork = 0 } = status;
+  // In an untimed model, the bound may still become the scope of the verdict, unless budgets have given a pass.
+  // This decides in `check specs/examples/growing/topup.ts --fixed`.
   if (ledger.model.time.timeouts !== 'timed') return ledger.passesInBudgets && ownWork >= tooLow;
   return ownWork >= (ledger.passesInBudgets || ledger.passingScopes ? ample : passing);
 }
@@ -86,6 +88,8 @@ function hasFinalBound(search: ScheduledSearch): boolean {
   const { ownWork = 0 } = search.status;
   const completed = search.fact('completed bound');
   const hasOtherPass = ledger.passingScopes !== undefined;
+  // If `cheapest` hasn't completed any bound, it stops after a fixed amount of work.
+  // This decides in `check specs/examples/growing/abp.ts --fixed`.
   if (completed === undefined) return ownWork >= (hasOtherPass ? ample : tooLow);
   // If every property looks like a livelock in random runs, no bound would give a pass, so `cheapest` stops early.
   if (ledger.fact('followed waits')?.areAllLivelocks === true && ownWork >= passing) return true;
@@ -113,6 +117,8 @@ function givesUpOnPass(search: ScheduledSearch, completed: CompletedBound): bool
   const { ownWork = 0 } = search.status;
   const { max, counts } = completed.bound;
   const least = leastBound(counts);
+  // `cheapest` always gets some work to reach a bound that is high enough for a pass.
+  // This decides in `check specs/examples/growing/abp.ts --fixed`.
   if (ownWork < tooLow) return false;
   const isNear =
     Math.max(max + 1, nearFactor * max) >= least && nextStates(search, completed) < statesMax;

@@ -62,6 +62,8 @@ export const climbPolicy: SearchPolicy = {
   },
   share: (search) => {
     const { ledger } = search.variant;
+    // Once the verdicts are final, the climb only runs to find a value's maximum, and the plain search waits for that.
+    // This decides in `check specs/examples/thresholds/lock-escalation.js --fixed`.
     if (isNeedless(ledger)) return shares.full;
     // If the climb has a counterexample that the check wants, it gets a full share to shorten it and hand it over.
     // This decides in `check specs/examples/thresholds/order-saga.js`.
@@ -69,6 +71,7 @@ export const climbPolicy: SearchPolicy = {
     // If the verdicts rest on budgets, a bound or a horizon, the check waits until the climb has looked beyond that
     // limit.
     const hasLimit = hasChosenLimit(ledger) || ledger.options.eventsMax !== undefined;
+    // This decides in `check specs/examples/growing/election.ts`.
     if (hasLimit && hasWorkLeft(search)) return shares.full;
     return { weight: weightInBackground(search), isAwaited: false };
   },
@@ -180,6 +183,8 @@ function wantsFindings(ledger: CheckLedger): boolean {
   // With the user's `depthMax`, the climb reports no counterexample, because that run may be longer than the user
   // allows.
   if (ledger.options.depthMax !== undefined) return false;
+  // If a violation is known and the check only waits for the number of states, another counterexample adds nothing.
+  // This decides in `model-tests/searches/turns/every-caller.slow.test.ts`.
   if (waitsForCounts(ledger)) return false;
   const isProving = ledger.searches.some(isAwaitedProver);
   return !isProving || wantsAnyCounterexample(ledger) || hasChosenLimit(ledger);

@@ -188,6 +188,8 @@ function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | u
   const ages = last!.model.clocks!.ages!;
   const { tick = 1, horizon } = ledger.primary.model.time;
   const exactAgeMs = 2 * Math.max(ages.exactAgeMs, horizon! * tick);
+  // Aging keeps no time exact for longer than the longest horizon that a model may have.
+  // This decides in `model-tests/semantics/failures/premises.long.test.ts`.
   if (exactAgeMs > horizonMax * tick) return undefined;
   return { ...askingOnly(ledger.model, names), clocks: { ages: { ...ages, exactAgeMs } } };
 }

@@ -61,6 +61,8 @@ export const plainPolicy: SearchPolicy = {
       ? startExplicit(model, withAids(options))
       : new CheapestSearch(model, withAids(options)),
   share: (search) => {
+    // If the plain search goes on after the verdicts, the check waits for its counts or its shorter trace.
+    // This decides in `check specs/examples/growing/election.ts`.
     if (isSettled(search.variant)) return shares.full;
     const share = shareOfProver(search);
     return mayFindMutation(search) ? { ...share, isAwaited: true } : share;
@@ -238,6 +240,8 @@ function goesOnWithClocks(search: ScheduledSearch): boolean {
  */
 function mayBeFinite({ variant }: ScheduledSearch): boolean {
   const { ledger } = variant;
+  // If a value seems to keep growing, the model is only finite if that value has a maximum.
+  // This decides in `check specs/examples/growing/sync.ts --fixed`.
   if (ledger.knows('likely growth')) return mayHaveCeiling(ledger);
   return !ledger.reached.hasLongWait || (variant.wantsPlainResult && !needsHelp(variant));
 }
@@ -247,6 +251,8 @@ function maySoonShortenTrace(search: ScheduledSearch): boolean {
   const { violations, reached } = search.variant.ledger;
   const { alone, towardShorterTrace } = workLimits.plain;
   const shortest = violations.flatMap(({ property, isShortest }) => (isShortest ? property : []));
+  // If each violated property has a shortest counterexample, the plain search has nothing to shorten.
+  // This decides in `check specs/examples/growing/jobs.ts --fixed`.
   if (violations.every(({ property }) => shortest.includes(property))) return false;
   const isEarly = search.work < alone;
   // If zones have found a counterexample, the plain search only tries briefly to replace it. Such a trace skips a delay

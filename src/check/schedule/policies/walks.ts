@@ -54,6 +54,8 @@ export const walksPolicy: SearchPolicy = {
     // This decides in `check specs/examples/growing/election.ts`.
     if (endsAtBound(variant))
       return (status.ownWork ?? 0) < workBeyondBound(variant.ledger) ? shares.full : shares.paused;
+    // If no prover is left, only the walks can still find a bug, so the check waits for them.
+    // This decides in `src/check/plan.long.test.ts`.
     if (areLastResort(variant)) return shares.full;
     // If a prover will probably finish, the walks only run in the background.
     // This decides in `check specs/examples/retries/slots.ts --fixed`.
