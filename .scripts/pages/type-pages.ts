@@ -24,6 +24,8 @@ const commandOutputs: readonly Output[] = [
   ['list', 'src/cli/commands/list.ts', 'ListedSpecJson'],
   ['replay', 'src/cli/commands/replay.ts', 'ReplayJson'],
   ['graph', 'src/report/formats/graph-formats.ts', 'GraphJson'],
+  ['draw', 'src/cli/commands/draw.ts', 'DrawnChartJson'],
+  ['draw --flow', 'src/cli/commands/draw.ts', 'DrawnFlowJson'],
   ['coverage', 'src/cli/commands/coverage.ts', 'CoverageJson'],
   ['grade', 'src/cli/commands/grade.ts', 'GradesJson'],
 ];
@@ -89,7 +91,7 @@ function jsonPage(program: ts.Program, links: ReadonlyMap<string, string>): stri
   };
   return pageOf([
     '# JSON fields',
-    'This page lists every field that a command prints with `--json`. It is generated from the docstrings of the types. `?` marks a field that can be absent. [Formats](formats.md#json-output) has examples, and says how values are written.',
+    'This page lists every field that a command prints with `--json` or `--format json`. It is generated from the docstrings of the types. `?` marks a field that can be absent. [Formats](formats.md#json-output) has examples, and says how values are written.',
     '## Commands',
     ...commandOutputs.map(sectionOf),
     '## Results of tests',

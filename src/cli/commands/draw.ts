@@ -9,7 +9,11 @@ import {
   automatonPicture,
 } from '../../report/pictures/chart/automaton.ts';
 import { isContainer } from '../../report/pictures/chart/labels.ts';
-import { chartLayout, requireDrawable } from '../../report/pictures/chart/layout.ts';
+import {
+  chartLayout,
+  requireDrawable,
+  type ChartLayout,
+} from '../../report/pictures/chart/layout.ts';
 import {
   coverageOf,
   traceInChart,
@@ -17,7 +21,12 @@ import {
 } from '../../report/pictures/chart/picture.ts';
 import { insideOf } from '../../report/pictures/chart/simplify.ts';
 import { chartPages, pagesPicture } from '../../report/pictures/chart/subcharts.ts';
-import { flowLayout, flowMermaid, flowPicture } from '../../report/pictures/message-flow.ts';
+import {
+  flowLayout,
+  flowMermaid,
+  flowPicture,
+  type FlowLayout,
+} from '../../report/pictures/message-flow.ts';
 import { pictureText, type Theme } from '../../report/pictures/svg.ts';
 import { counted, jsonText, shellWord, type Text } from '../../report/text-layout.ts';
 import {
@@ -100,6 +109,28 @@ interface Drawing {
   readonly given: DrawInput;
 }
 
+/** A statechart or an automaton, with the positions of all parts. Positions are in pixels, from the top left corner. */
+interface DrawnChartJson extends ChartLayout {
+  /** With `--automaton`: the sentences below the picture, which say what was searched. */
+  readonly caption?: string;
+  /** With `--automaton` or `--coverage`: the search on which the picture rests. */
+  readonly explored?: ExploredJson;
+}
+
+/** The message flow between the roles, with the positions of all parts. */
+interface DrawnFlowJson extends FlowLayout {
+  /** The search on which the picture rests. */
+  readonly explored: ExploredJson;
+}
+
+/** The extent of the search for a picture. */
+interface ExploredJson {
+  /** The number of states that the search has found. */
+  readonly distinctStates: number;
+  /** Whether the search has visited every state. If not, the picture may lack arrows. */
+  readonly complete: boolean;
+}
+
 function textOf(drawing: Drawing): Promise<Text> | Text {
   const { options, written } = drawing.given;
   if (options.automaton === true) return automatonText(drawing);
@@ -127,7 +158,8 @@ async function automatonText(drawing: Drawing): Promise<Text> {
   if (format === 'svg')
     return pictureText(await automatonPicture(automaton, layoutEngine), { theme });
   const layout = await chartLayout(outline, layoutEngine);
-  return jsonText({ ...layout, caption, ...exploredJson(drawing.explore()) });
+  const explored = exploredJson(drawing.explore());
+  return jsonText({ ...layout, caption, explored } satisfies DrawnChartJson);
 }
 
 function flowText({ format, theme, explore }: Drawing): Text {
@@ -135,12 +167,13 @@ function flowText({ format, theme, explore }: Drawing): Text {
   const explored = explore();
   if (format === 'mermaid') return flowMermaid(explored);
   const layout = flowLayout(explored);
-  if (format === 'json') return jsonText({ ...layout, ...exploredJson(explored) });
+  if (format === 'json')
+    return jsonText({ ...layout, explored: exploredJson(explored) } satisfies DrawnFlowJson);
   return pictureText(flowPicture(layout), { theme });
 }
 
-function exploredJson({ distinctStates, complete }: ExploredSteps) {
-  return { explored: { distinctStates, complete } };
+function exploredJson({ distinctStates, complete }: ExploredSteps): ExploredJson {
+  return { distinctStates, complete };
 }
 
 async function chartText(drawing: Drawing): Promise<Text> {
@@ -156,8 +189,9 @@ async function chartText(drawing: Drawing): Promise<Text> {
   if (format === 'dot') return chartDot(part, overlay);
   if (format === 'json') {
     const layout = await chartLayout(part, layoutEngine, overlay?.notes);
-    const isCounted = given.options.coverage === true;
-    return jsonText({ ...layout, ...(isCounted && exploredJson(drawing.explore())) });
+    if (given.options.coverage !== true) return jsonText(layout);
+    const explored = exploredJson(drawing.explore());
+    return jsonText({ ...layout, explored } satisfies DrawnChartJson);
   }
   const pages = await chartPages({ chart: role, inside }, charts, layoutEngine, overlay);
   return pictureText(pagesPicture(pages), { theme });

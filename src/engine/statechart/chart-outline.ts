@@ -22,9 +22,11 @@ export interface ChartOutline {
 export interface OutlineState {
   /** The path from the root: `working.waiting`. Empty for the root. */
   readonly path: string;
+  /** The last name of the path: `waiting`. */
   readonly key: string;
   /** The path of the parent state; null for the root. */
   readonly parent: string | null;
+  /** The type of the state node. */
   readonly kind: 'atomic' | 'compound' | 'parallel' | 'final' | 'shallow history' | 'deep history';
   /**
    * The path of the initial state of a compound state, or of the default target of a history state.
@@ -56,11 +58,13 @@ export interface OutlineActor {
 export interface OutlineArrow {
   /** The position in the chart, in the format of {@link ChartPart}: `prepared.on.commit[1]`. */
   readonly name: string;
+  /** What triggers the transition. */
   readonly kind: 'event' | 'after' | 'always' | 'done';
   /** The type of the event, or the delay: `commit`, `1000`. Empty for the other kinds. */
   readonly trigger: string;
   readonly guard: string | null;
   readonly effects: readonly string[];
+  /** The path of the state that declares the transition. */
   readonly source: string;
   /** Empty when the transition changes no state and only runs its effects. */
   readonly targets: readonly string[];

@@ -2,13 +2,17 @@ import { widthOfCharacter, wrap } from '../text-layout.ts';
 
 /** A place in a picture; x grows to the right, y downwards. */
 export interface Point {
+  /** The distance from the left edge. */
   readonly x: number;
+  /** The distance from the top edge. */
   readonly y: number;
 }
 
 /** A rectangle by its upper left corner. */
 export interface Box extends Point {
+  /** The extent to the right of `x`. */
   readonly width: number;
+  /** The extent below `y`. */
   readonly height: number;
 }
 

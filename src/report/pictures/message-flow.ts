@@ -75,29 +75,43 @@ function rowElement({ type, points, label, size, states }: FlowRow): SvgElement 
 
 /** The message flow between roles, with the positions of all parts: plain data, ready to be drawn. */
 export interface FlowLayout {
+  /** The title of the picture. */
   readonly title: string;
+  /** The sentences below the picture. They say which states were searched for messages. */
   readonly caption: string;
+  /** The width of the picture. */
   readonly width: number;
+  /** The height of the picture. */
   readonly height: number;
+  /** The roles, from left to right. */
   readonly lanes: readonly FlowLane[];
+  /** The messages, from top to bottom. Their order says nothing about time. */
   readonly rows: readonly FlowRow[];
 }
 
 /** A role: a box, and a line below it. */
 export interface FlowLane {
+  /** The name of the role. */
   readonly role: string;
+  /** The frame around the name. */
   readonly box: Box;
+  /** The horizontal position of the line. */
   readonly x: number;
+  /** The vertical position at which the line ends. */
   readonly bottom: number;
 }
 
 /** One type of message between two roles. */
 export interface FlowRow {
+  /** The type of the message. */
   readonly type: string;
+  /** The role that sends the message. */
   readonly from: string;
+  /** The role that receives the message. */
   readonly to: string;
   /** The corners of the arrow, from the lane of the sender to that of the receiver. */
   readonly points: readonly Point[];
+  /** The label of the arrow. */
   readonly label: FlowText;
   /** The size in which the message was found, if it is another one than that of the picture. */
   readonly size: FlowText;
@@ -107,11 +121,15 @@ export interface FlowRow {
 
 /** A line of text with its position. */
 export interface FlowText {
+  /** The words of the line. */
   readonly text: string;
+  /** The horizontal position of the anchor. */
   readonly x: number;
   /** The position of the baseline. */
   readonly y: number;
+  /** The part of the text that stands at `x`. */
   readonly anchor: 'start' | 'middle' | 'end';
+  /** The width of the text. */
   readonly width: number;
 }
 

@@ -18,15 +18,19 @@ import {
 
 /** A line of text in its place, in units of the picture. */
 export interface PlacedLine extends Line {
+  /** The horizontal position at which the line starts. */
   readonly x: number;
-  /** Of the baseline. */
+  /** The vertical position of the baseline. */
   readonly y: number;
+  /** The width of the line. */
   readonly width: number;
 }
 
 /** A tag in its place. */
 export interface PlacedTag {
+  /** The name of the tag. */
   readonly text: string;
+  /** The frame around the name. */
   readonly box: Box;
 }
 
@@ -73,9 +77,13 @@ export function tagText({ box }: PlacedTag): { readonly x: number; readonly y: n
 
 /** What stands in a box, relative to its upper left corner, and the room that it takes. */
 export interface Content {
+  /** The width that the content needs. */
   readonly width: number;
+  /** The height that the content needs. */
   readonly height: number;
+  /** The lines of text, from top to bottom. */
   readonly lines: readonly PlacedLine[];
+  /** The tags of a state. */
   readonly tags: readonly PlacedTag[];
   /** How far down lines divide the box. */
   readonly rules: readonly number[];

@@ -326,12 +326,15 @@ export type FaceName = keyof typeof faces;
 
 /** A piece of text before it has a place. */
 export interface LabelPiece {
+  /** The words of the piece. */
   readonly text: string;
+  /** The name of the style in which the piece is set. */
   readonly face: FaceName;
 }
 
 /** A line of text, of several pieces. */
 export interface Line {
+  /** The pieces, from left to right. */
   readonly runs: readonly LabelPiece[];
   /** The arrow of which the line is all that is drawn: one that changes no state. */
   readonly arrow?: string;
@@ -341,6 +344,7 @@ export interface Line {
 
 /** What has a picture of its own: a machine that a chart runs, or the inside of a closed state. */
 export interface Subchart {
+  /** Whether it is a machine that the chart runs, or a closed state. */
   readonly kind: 'actor' | 'state';
   /** The name of the actor, or the path of the state. */
   readonly name: string;

@@ -39,13 +39,17 @@ import { descendantsOf, straightened } from './straighten.ts';
 
 /** A statechart with the positions of all parts: plain data, ready to be drawn. */
 export interface ChartLayout {
+  /** The id of the chart. */
   readonly id: string;
+  /** The width of the picture. */
   readonly width: number;
+  /** The height of the picture. */
   readonly height: number;
-  /** Each after the one around it. */
+  /** The states. Each comes after the state that contains it. */
   readonly states: readonly PlacedState[];
   /** The lines without label, from where a state begins, or from a history state. */
   readonly starts: readonly PlacedStart[];
+  /** The transitions that are drawn as arrows. */
   readonly arrows: readonly PlacedArrow[];
   /** The paths of the states and the names of the arrows on the main path. */
   readonly main: readonly string[];
@@ -55,7 +59,9 @@ export interface ChartLayout {
 
 /** A state in its place. */
 export interface PlacedState extends Pick<OutlineState, 'path' | 'key' | 'kind'> {
+  /** The frame of the state. */
   readonly box: Box;
+  /** The name of the state, and the text below it. */
   readonly content: Content;
   /** How far down its words end and the states inside it begin; undefined when there are none. */
   readonly header: number | undefined;
@@ -75,14 +81,19 @@ export interface PlacedStart {
   readonly path: string;
   /** The middle of the dot; a history state has none. */
   readonly dot: Point | undefined;
+  /** The corners of the line. */
   readonly points: readonly Point[];
 }
 
 /** An arrow in its place: one for each state to which it leads. */
 export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'source'> {
+  /** The path of the state at which the arrow ends. */
   readonly target: string;
+  /** The corners of the arrow, from its source to its target. */
   readonly points: readonly Point[];
+  /** The place of the label. */
   readonly label: Box;
+  /** The text of the label. */
   readonly content: Content;
 }
 
