@@ -192,14 +192,14 @@ describe('the picture of Raft', () => {
       cells[0]?.items.map(({ text, isSettled, replaces }) => [text, isSettled, replaces]),
     );
 
-  it('draws a committed entry as committed, even after its leader has crashed', () => {
-    expect(logsIn('a-command-survives', 0)).toEqual(Array(3).fill([['a', true, '']]));
+  it('leaves a committed entry unfilled once the only server that knew of the commit has crashed', () => {
+    expect(logsIn('a-command-survives', 0)).toEqual(Array(3).fill([['a', false, '']]));
   });
 
   it('strikes out an overwritten entry, which is harm only if it was committed', () => {
     expect(logsIn('a-leader-is-cut-off', 0)[0]).toEqual([['b', true, 'a']]);
     expect(drawn('a-leader-is-cut-off', 0)[0]?.harm).toBe('');
-    expect(logsIn('committed-or-not', 5)[0]).toEqual([['b', false, 'a']]);
+    expect(logsIn('committed-or-not', 5)[0]).toEqual([['b', true, 'a']]);
     expect(drawn('committed-or-not', 5)[0]?.harm).toBe('committed entry a is overwritten');
   });
 
