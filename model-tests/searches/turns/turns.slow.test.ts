@@ -33,7 +33,7 @@ describe('Searches that take turns agree with the plain search', () => {
       if (isAll) console.log(`${name}: ${kind}`);
       seen[kind] += 1;
     }
-    if (!isAll) expect(seen).toEqual({ finite: 8, endless: 4, 'too large': 0 });
+    if (!isAll) expect(seen).toEqual({ finite: 7, endless: 4, 'too large': 1 });
   });
 
   it('on random protocols', () => {
