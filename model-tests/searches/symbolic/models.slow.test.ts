@@ -31,7 +31,7 @@ const groups: Readonly<Record<string, readonly Choice[]>> = {
 /** How many of the chosen models the plain search finishes. */
 const comparedCounts: Readonly<Record<string, number>> = {
   'bundled specs': 4,
-  mutations: 22,
+  mutations: 24,
   'published models': 2,
 };
 
