@@ -153,7 +153,7 @@ function hasUsersBound(ledger: CheckLedger): boolean {
   const limitsLength = (options.eventsMax ?? options.depthMax) !== undefined;
   if (settings.prefersZones === true || !(model.protocol.constraint ?? limitsLength)) return false;
   const { searches, outcomes, hasUncutRuns } = ledger.last('aging') ?? primary;
-  // The user's bound may matter while a search in ticks still runs, and does if the constraint has cut off a state.
+  // The user's bound counts while a search in ticks still runs, or if the constraint has cut off a state.
   // This decides in `model-tests/honest-verdicts/scope.long.test.ts`.
   if (searches.some(mayProve) || outcomes.some((one) => one.constrainedStates > 0)) return true;
   if (outcomes.length === 0 && hasLeftConstraint(primary.model)) return true;
