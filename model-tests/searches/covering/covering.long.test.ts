@@ -537,6 +537,27 @@ describe('A bound on copies', () => {
     expect(bounded.outcome()!.properties[0]!.verdict).toBe(verdict);
   });
 
+  const isBelow = (countMax: number) => holding((view) => countOf(view) < countMax);
+
+  it.each([
+    ['a trap', 2000, { a: lamp, b: lamp }, alwaysReachable('it can have few', isBelow(2000))],
+    ['liveness', 700, { a: lamp, b: lamp, c: lamp }, eventuallyAlways('it has few', isBelow(700))],
+  ])('does not pass %s that only a long covering search shows', (_, countMax, others, property) => {
+    const charts = { client: hoarder, server: lateServer(countMax), ...others };
+    const capped = invariant('it stops counting', isBelow(countMax + 1));
+    const protocol = protocolOf(charts, {
+      network: deferred,
+      properties: () => ({ capped, property }),
+    });
+    expect(checked(protocol).properties).toMatchObject([
+      { verdict: 'holds' },
+      {
+        verdict: 'unknown',
+        why: expect.stringContaining('states of the charts need more') as string,
+      },
+    ]);
+  });
+
   it('passes a protocol that only the loss of a copy would break', () => {
     const pairs = createMachine({
       initial: 'on',

@@ -9,6 +9,8 @@ import { BoundedSearch } from '../../../searches/covering/bounded.ts';
 import { askingOnly } from '../../../searches/sliced-search.ts';
 import { hasUnboundedCopies } from '../estimates.ts';
 import { helperPolicy, optionsWithInference } from '../provers.ts';
+import type { Variant } from '../variant.ts';
+import { workLimits } from '../work-limits.ts';
 
 /**
  * The bounded search joins a plain search with ever more messages in flight, if a property is open that covering can't
@@ -24,6 +26,7 @@ export const boundedPolicy = helperPolicy({
   dropsObsolete: true,
   isDue: (variant) =>
     hasUnboundedCopies(variant) &&
+    !waitsForCovering(variant) &&
     variant.hasOpen(isBeyondCovering) &&
     whyNotCovering(variant.model, variant.options) === undefined,
   start: (variant) => {
@@ -37,4 +40,15 @@ export const boundedPolicy = helperPolicy({
 
 function isBeyondCovering(property: Property): boolean {
   return !isCoverable(property);
+}
+
+/**
+ * Whether the bounded search should wait, because the covering search is still at work on a safety property and hasn't
+ * taken long. The bounded search needs the local states of a complete covering search to tell that its bound on copies
+ * is too low for a pass.
+ * This decides in `model-tests/searches/covering/covering.long.test.ts`.
+ */
+function waitsForCovering(variant: Variant): boolean {
+  const isCovering = variant.running.some(({ policy }) => policy.stores === 'any number of copies');
+  return isCovering && variant.work < workLimits.long && variant.hasOpen(isCoverable);
 }
