@@ -2,7 +2,8 @@
  * Decides when all searches of a variant end together: because the variant needs no more work, or because further work
  * is unlikely to give a result.
  */
-import { bytesMaxOf, isAhead, isEndInSight, levelsOf } from './estimates.ts';
+import { bytesMaxOf, isAhead, isEndInSight, isHalfDone, levelsOf } from './estimates.ts';
+import { mayChooseBound } from './infinite-models.ts';
 import { needsHelp } from './needs-help.ts';
 import type { CheckLedger } from './check-ledger.ts';
 import type { Variant } from './variant.ts';
@@ -37,16 +38,23 @@ export function givesUp(variant: Variant): boolean {
 }
 
 /**
- * Whether the searches of a variant should give up, because they have used up their work.
+ * Whether the searches of a variant should give up, because they have used up their work and none is half done.
  *
  * @param workMaxOf - Gives the work that the variant may have.
  */
 export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) => number): boolean {
   const { first, running, work, ledger } = variant;
   if (first!.state === 'abandoned' && running.length === 0) return true;
+  // If something keeps growing, the variant doesn't give up here, because that would also end its search within a bound
+  // on runs. That search has its own limits on work.
+  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
+  if (mayChooseBound(variant)) return false;
   // Even a variant with little hope of a result gets some work, in which it may find a bug.
   // This decides in `check specs/examples/thresholds/session-denylist-eviction.js`.
   if (work < workLimits.clocks.unlikely) return false;
+  // If a search is half done, the variant goes on, because giving up now would waste more work than it saves.
+  // This decides in `model-tests/searches/turns/giving-up.slow.test.ts`.
+  if (running.some(isHalfDone)) return false;
   const workMax = workMaxOf(variant);
   if (work >= workMax) return true;
   // A variant may give up early if the model has a very long delay. Each tick of that delay adds a level to the

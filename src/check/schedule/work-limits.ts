@@ -106,12 +106,13 @@ export const workLimits = {
     horizonBeforeGrowth: 1_500_000,
     /**
      * Aging, or the search up to the horizon, gives up after this much work if it has little hope of a result, as when
-     * a timeout has far too many ticks.
+     * a timeout has far too many ticks. A search that is half done goes on.
      */
     unlikely: 3_000_000,
     /**
-     * Aging, or the search up to the horizon, gives up after this much work even if nothing speaks against a result, so
-     * that the check ends.
+     * Aging gives up after this much work even if nothing speaks against a result, so that the check ends. The search up
+     * to the horizon has this limit only if it just counts states, or if it may finish in spite of growing messages or
+     * a long delay. A search that is half done goes on.
      */
     likely: 30_000_000,
   },
@@ -268,7 +269,7 @@ export const workLimits = {
     beyondLowBound: 3_000_000,
     /**
      * If the model's longest delay outlasts the horizon that Faultline has chosen, random walks get this much work to
-     * look beyond that horizon. Unless the properties hold within budgets, no other search looks there.
+     * look beyond that horizon.
      */
     beyondHorizon: 2_000_000,
   },

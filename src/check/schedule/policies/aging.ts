@@ -45,9 +45,10 @@ function workMaxOfAging(variant: Variant): number {
   const { ledger, running } = variant;
   const { agesFirst, search, eventsMax } = ledger.options;
   const growth = growthIn(variant);
-  // If something keeps growing, aging gives up at once, unless only messages grow and a helper may cope with them.
+  // If something keeps growing, aging only gets the minimum of work that every variant gets, unless only messages grow
+  // and a helper may cope with them.
   if (growth && (!growth.isOfMessages || running.length === 1)) return 0;
-  // If the user of `faultline check` has asked for the plain search, or has set `eventsMax`, aging never gives up.
+  // Otherwise, aging never gives up if the user of `faultline check` has set `--search plain` or `--events-max`.
   if (agesFirst && (search === 'breadth-first' || eventsMax !== undefined)) return Infinity;
   // If a delay has so many ticks that aging would have millions of states, aging gives up early.
   // This decides in `check specs/examples/durations/tikv-lease-ticks.js --fixed`.

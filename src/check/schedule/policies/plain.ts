@@ -281,6 +281,10 @@ function mayGiveWantedResult(search: ScheduledSearch): boolean {
   // This decides in `model-tests/specs/mutations.slow.test.ts`.
   if (needsBound(variant) && (isRefuted || !mayHaveCeiling(ledger)))
     return work * (factor ?? Infinity) < workLimits.long || work < workLimits.plain.alone;
+  // If a delay of very many ticks multiplies the states, and the plain search already needs help, it ends: it would
+  // take minutes to repeat what zones have found.
+  // This decides in `model-tests/searches/turns/giving-up.slow.test.ts`.
+  if (!variant.isOver && ledger.reached.waitsLong && needsHelp(variant)) return false;
   const mayFinish = canVisitAll(search);
   if (mayFinish && !(growthIn(variant) && isRefuted)) return true;
   // If the plain search wouldn't stop at any known violation, it could only find another by luck, so its work is
