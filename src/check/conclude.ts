@@ -89,8 +89,8 @@ function hasMoreFaults({ faultLevels }: CheckOutcome): boolean {
 }
 
 /**
- * The ledger of an outcome. A `linearizable` property is undecided if its monitor has skipped histories that were too
- * hard.
+ * The ledger entries of a search's outcome. If the monitor of a `linearizable` property has skipped histories that were
+ * too hard to decide, the entry that would let the property pass becomes `undecided`.
  */
 function withoutSkipped(outcome: CheckOutcome): Ledger {
   return ledgerOf(outcome).map((entry): LedgerEntry => {
@@ -131,7 +131,10 @@ function verdictOf(outcome: CheckOutcome, { ignored }: FindingOptions): Verdict 
   return properties.length === 0 && notAskedIn(model).length > 0 ? 'unknown' : ofProperties;
 }
 
-/** Whether the model has a mutation, but the chosen faults leave out the property that this mutation should violate. */
+/**
+ * Whether the property that the model's mutation should violate isn't checked, because it doesn't apply under the
+ * chosen faults.
+ */
 function skipsMutation({ protocol, mutation = '', ruledOut = [] }: CheckOutcome['model']): boolean {
   return ruledOut.some(({ name }) => name === protocol.mutations[mutation]?.violates);
 }

@@ -79,8 +79,8 @@ export type Doubt =
       /** The longest delay of a timed model, if it is the reason why a timer needs a budget as high as `least`. */
       readonly wait: Wait | undefined;
       /**
-       * The protocol's parameters. The advice to raise the budget needs them, because a parameter may have the same
-       * name as the option for that.
+       * The protocol's parameters. If one is named `budget`, the advice to raise the budget must say `--option:budget`
+       * instead of `--budget`.
        */
       readonly parameters: object;
     }

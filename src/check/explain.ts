@@ -95,7 +95,8 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
     shown.coverage === 'unexplained' && result.isExplored && result.ending !== 'interrupted';
   return {
     ...withoutCoverage(result),
-    // If the check has passed within budgets that it chose, the report names these, and not the bound that they imply.
+    // A pass within budgets that Faultline has chosen also has a `bound` on runs, for users' scripts. The report only
+    // names the budgets.
     ...(passesByChosenBudgets(result) && { bound: undefined }),
     properties,
     worst,

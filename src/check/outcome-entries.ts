@@ -76,8 +76,8 @@ function scopeOf(outcome: CheckOutcome, { verdict, copiesMax }: PropertyResult):
     ...(copiesMax !== undefined && { copies: copiesMax }),
     ...(constrainedStates > 0 && model.protocol.constraint && { constraint: true }),
   };
-  // An empty scope would count as a proof. So if a property holds in bounds but no limit is known, the scope names the
-  // constraint.
+  // A scope without any limit would count as a proof. So if a property only holds in bounds, but the search has
+  // reported no limit, name the constraint as the limit.
   return isFullScope(scope) && verdict !== 'unknown' ? { constraint: true } : scope;
 }
 
@@ -105,8 +105,8 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
     const needsLaterTimes = hasClocks(model) && trace!.cycle === undefined;
     const needsAllMoments = reliance === 'all moments';
     const violation = { trace, isShortest, needsAllMoments, needsLaterTimes };
-    // A violation in a model with clocks but no horizon comes from aging or from the climb. Both only test with samples
-    // that later times change nothing, so the entry's grid is marked as sampled.
+    // A violation in a model with clocks but no horizon comes from aging or from the climb. Neither tries every later
+    // time to see whether the violation ends, only some samples. The suspicion's scope says so.
     const isSampled = hasClocks(model) && model.time.horizon === undefined;
     const grid = { ...(isSampled && { sampledAfterMs: 0 }), ...within.grid };
     return { ...suspicion, within: { ...within, grid }, violation };

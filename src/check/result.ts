@@ -110,8 +110,8 @@ export interface FaultLevel extends Pick<
 }
 
 /**
- * Whether Faultline has chosen budgets for a result. The sign is that its model has budgets and the climb has looked
- * beyond them.
+ * Whether a result has budgets, and rests on a limit that Faultline has chosen. The field `climbed` shows the latter,
+ * because the climb only has to look beyond such limits.
  */
 export function hasChosenBudgets({
   model,

@@ -71,8 +71,8 @@ function search(model: Model) {
       const isShort = ({ search, system }: CheckRun) =>
         search.store.count < statesMax && system.localSteps < localStepsMax;
       while (run.search.ending === undefined && isShort(run)) run.advance(statesPerAdvance);
-      // The search is stopped from outside, because one that reaches its own limit would spend time on finding out what
-      // grows.
+      // Stop the search here instead of giving it a `statesMax`. A search that reaches `statesMax` spends time on
+      // finding out which values keep growing, and that isn't needed here.
       run.stop('stopped');
       const { measureCoverage, isExplored, localSteps } = run.outcome();
       return { items: measureCoverage().items, isExplored, localSteps };

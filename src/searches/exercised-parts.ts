@@ -215,8 +215,8 @@ function premisesIn(system: System, states: readonly Int32Array[]): readonly Cov
 const interruptedStatesMax = 100_000;
 
 /**
- * Whether measuring coverage is too costly for a report. Measuring may expand all states again: there is no memory for
- * that after `bytesMax`, and no time after the user has interrupted a large search.
+ * Whether measuring coverage is too costly for a report, since it may expand all states again. That is so if the search
+ * has ended at its limit on memory, or if the user has interrupted a large search.
  */
 export function isCoverageCostly({
   ending,
@@ -289,9 +289,7 @@ function declareFaults(model: Model, log: CoverageLog): void {
   if (model.time.timeouts === 'timed') declare('tick', null);
 }
 
-/**
- * A wildcard for the slot's value in an `UncertainMove`: the move counts as taken if its action occurs with any value.
- */
+/** As the value of an `UncertainMove`, this means that the step counts as taken if its action occurs in any state. */
 const anyValue = -1;
 
 /** A step that the search has computed but may never have taken, and the parts of the spec that it would exercise. */

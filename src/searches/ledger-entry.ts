@@ -45,8 +45,8 @@ export interface NoRun extends Claim {
    */
   readonly chosen?: readonly (keyof Scope)[];
   /**
-   * Present if Faultline has chosen budgets: the stimuli and timers that it has limited, their budget (`max`), and the
-   * lowest budget that allows `holds in bounds` (`least`).
+   * Present if Faultline has chosen budgets. It lists the stimuli and timers that are limited. Each process may take
+   * each of them `max` times, and `holds in bounds` needs a `max` of at least `least`.
    */
   readonly budget?: {
     readonly sources: readonly WorkSource[];
@@ -69,8 +69,8 @@ export interface Suspicion extends Claim {
    */
   readonly violation?: GridViolation;
   /**
-   * Present if the suspected run needs a counter to reach this value. The suspicion then only matters if Faultline, and
-   * not the user, has limited the scope.
+   * Present if the suspected bug needs a counter to reach this value. Such a suspicion only keeps a property from
+   * passing within limits that Faultline has chosen, and not within the user's own.
    */
   readonly behind?: number;
   readonly notes?: ResultNotes;
@@ -79,7 +79,8 @@ export interface Suspicion extends Claim {
 /** A cycle, a deadlock, a trap or an unreached goal that a search in ticks has found. */
 export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
   /**
-   * Whether a step between two ticks could undo the violation, as it could reach a goal that whole ticks never reach.
+   * Whether the violation may disappear if steps can also happen between two ticks. For example, a step at half a tick
+   * may reach a goal that no run in whole ticks reaches.
    */
   readonly needsAllMoments: boolean;
   /**
@@ -90,8 +91,8 @@ export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
 }
 
 /**
- * A search has visited all states in the scope `within`, and still can't decide the property. So the property doesn't
- * hold in bounds in a smaller scope either.
+ * A search has visited all states in the scope `within`, and still can't decide the property. This entry also keeps the
+ * property from passing within a smaller scope, such as a lower bound on runs.
  */
 export interface Undecided extends Claim {
   readonly kind: 'undecided';

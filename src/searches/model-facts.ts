@@ -47,8 +47,8 @@ type GrowthFact =
   | {
       readonly kind: 'followed waits';
       /**
-       * A bound may cut off runs before they reach a liveness goal, and the climb then continues them to look for a
-       * livelock. This is the number of property results whose runs it has continued.
+       * How many results of liveness properties the climb has followed up. In each, a bound had cut off a run before
+       * its goal, and the climb has continued that run to look for a livelock.
        */
       readonly count: number;
       /** Whether every property of the model looks like a livelock in random runs, so that none can pass. */

@@ -47,7 +47,7 @@ export interface CheckOptions
    * default, one thread searches.
    */
   readonly workers?: SearchOptions['workers'] | number | 'auto';
-  /** Has no effect on a check, whose traces are already the shortest. */
+  /** Has no effect on a check. Only `walk` can leave its counterexamples unshortened. */
   readonly shorten?: boolean | undefined;
   /**
    * Merges states that differ only by a permutation of processes whose role is declared `symmetric`. False by

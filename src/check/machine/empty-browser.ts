@@ -70,7 +70,10 @@ function emptyPage(): object {
   };
 }
 
-/** Whether a name probably belongs to a browser or a build tool, although Node doesn't define it. */
+/**
+ * Whether the name of an undefined global, such as `indexedDB`, is probably one that a browser, another runtime or a
+ * build tool would define.
+ */
 export function isOfPlatform(name: string): boolean {
   return platformNames.test(name);
 }

@@ -77,8 +77,8 @@ export function pathEvent(findingContext: FindingContext, action: Action): PathE
     case 'timeout':
       return { text, isAssumed: false };
     case 'answer': {
-      // An event that a callback actor sends to the machine has a generated payload whenever the same event from the
-      // application has one. So look it up by its type, too.
+      // A callback actor may send the machine an event that the application can send, too. Its payload is then the
+      // generated one, so the event's type also tells whether this step depends on generated data.
       const { type = '' } = (action.outcome === 'sends' ? action.value : {}) as { type?: string };
       const { outcome, value } = action;
       // If an actor finishes without a value, that result only counts as generated if `undefined` is among the

@@ -197,8 +197,8 @@ function operationsOf(effects: readonly ChartAction[]): readonly string[] {
 }
 
 /**
- * Whether it is harmless that a transition lacks an operation: an entry or exit action may perform it, or the field
- * that it would set still has its initial value.
+ * Whether it may be harmless that a transition lacks an action that similar transitions have. An entry or exit action
+ * may do the same, or the field that the action would set may still have its initial value.
  */
 function mayHappenAnyway(
   chart: AnyStateMachine,

@@ -243,7 +243,8 @@ export class Payload {
     // that any code can handle.
     if (this.#kind === 'list' && depth > depthMax / 2) return [[]];
     if (this.#choices.length > 0) return this.#choices;
-    // This guards against endless recursion, because two payloads may be compared with each other.
+    // Listing a payload's examples also lists those of the payloads that it is compared with. Two payloads may be
+    // compared with each other, so stop before the recursion becomes endless.
     if (this.#isListing) return [];
     this.#isListing = true;
     const compared = [...this.#compared].flatMap((value) => {

@@ -258,8 +258,8 @@ export function siblingResets(chart: AnyStateMachine): readonly SiblingReset[] {
     return [...parallel].flatMap((parent) => {
       const regions = Object.values(parent.states as Record<string, AnyStateNode>);
       const named = regions.filter((region) => target.some((node) => isInside(node, region)));
-      // A transition from inside the target's region resets nothing. Nor is a region reset that handles the same event
-      // itself.
+      // A transition that starts and ends in the same region of a parallel state resets no other region. Nor is a
+      // region reset if it has its own transition for the event.
       if (named.some((region) => isInside(source, region))) return [];
       return regions
         .filter((region) => region.type === 'compound' && !named.includes(region))

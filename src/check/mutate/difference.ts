@@ -180,8 +180,8 @@ function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly Joi
       (one ? original.observableKey(one.slots) : mutant.observableKey(other!.slots)) ===
       original.observableKey(pair.original),
   );
-  // A timer that is due in only one of the two systems must fire before the next tick, and before timers that were due
-  // later. So postpone those steps in both systems.
+  // The original or the mutant may have a due timer that the other lacks. That timer must fire before the next tick,
+  // and before timers that became due later, so postpone these steps in both systems.
   const waits = (step: JointStep) =>
     timeouts.includes(step)
       ? idle.length > 0 && !idle.includes(step)

@@ -105,8 +105,8 @@ export class BudgetedChecks implements SlicedSearch {
       const ending = yield* this.#raiseBudget(sources);
       if (ending.kind === 'checked' || this.#completed?.isPassing === true) return;
       if (ending.kind === 'grows') {
-        // The model still grows although these sources have budgets, so forget the result with them. That result would
-        // advise a higher budget, which no check can finish.
+        // The model still grows although these stimuli and timers have budgets, so discard the last completed check
+        // with them. Its result would advise a higher budget, which no check can finish.
         this.#completed = undefined;
         choice.addRun(ending.growth.sources(), sources);
       }

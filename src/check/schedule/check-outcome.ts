@@ -253,8 +253,8 @@ function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): 
   const searches = variant.searches;
   if (variant.timing === 'zones') return main;
   if (variant.timing === 'budgets') return withChosenBound(ledger, [], main);
-  // If a limit has ended the only search, the result names that limit, even if the states so far contain a violating
-  // cycle.
+  // If a limit such as `statesMax` has ended the only search, the result's `ending` names that limit, even if the
+  // search has found a liveness violation among the states so far.
   const hasOwnEnding = ({ state }: ScheduledSearch) =>
     state === 'finished' || isCutShort(main.ending);
   if (searches.length === 1 && searches.every(hasOwnEnding)) return main;

@@ -115,7 +115,8 @@ export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolea
   // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
     return true;
-  // Ask the search that drops obsolete messages, if there is one: it may be finite although the plain search is not.
+  // Prefer the search that drops obsolete messages as the judge of whether messages pile up. The plain search keeps
+  // such messages, and so may see endless growth that dropping them removes.
   const reduced = searches.find(({ policy }) => policy.stateCost && policy.dropsObsolete);
   const smallest = reduced && !reduced.knows('no obsolete messages') ? reduced : searches[0]!;
   const covering = searches.filter(({ policy }) => policy.stores === 'any number of copies');

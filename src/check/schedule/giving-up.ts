@@ -73,7 +73,8 @@ function isWaitTooLong(variant: Variant, workMax: number): boolean {
   const ticksLeft = Math.max(0, ledger.reached.longestWait!.ticks - levels.length);
   const statesPerTick = (levels.at(-1) ?? 0) - (levels.at(-2) ?? 0);
   const factor = 1 + (ticksLeft * statesPerTick) / plain.status.states;
-  // With a limit on work, the delay is too long if only the plain search runs, and would need twice that limit.
+  // With a limit on work, the plain search gives up if it runs alone, and would need over twice that limit to get past
+  // the model's longest delay.
   // This decides in `model-tests/searches/zones/undecided.long.test.ts`.
   if (workMax < Infinity) return running.length === 1 && factor * plain.work > 2 * workMax;
   const fits = factor * plain.progress.bytes < bytesMaxOf(variant);

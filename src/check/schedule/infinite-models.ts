@@ -28,8 +28,8 @@ export function mayChooseBound(variant: Variant): boolean {
   // Faultline chooses no bound for a mutant, because a mutant is checked within the bound of the original protocol.
   if (options.mutant !== undefined) return false;
   if (timing !== 'horizon') return true;
-  // With a bound on runs, aging covers all time, while this variant only covers the time up to its horizon. So this
-  // variant only gets a bound if aging isn't running, and has no result within a bound.
+  // The search up to a horizon only gets a bound on runs if aging neither runs nor has a result within such a bound.
+  // Aging's result would be stronger, because it covers all time.
   const aged = ledger.last('aging');
   return (
     aged === undefined || (aged.running.length === 0 && !aged.outcomes.some((one) => one.bound))

@@ -134,8 +134,8 @@ function onOwnGrid(
     const cutOff = { ...entry.notes.cutOff, trace: undefined, stepsToBounds: undefined };
     entry = { ...entry, notes: { ...entry.notes, cutOff } };
   }
-  // With shorter ticks, a bound on steps or ticks covers less time. So a finer grid only contributes its violations,
-  // and its passes without such a bound.
+  // A bound such as 10 ticks covers less time if the ticks are shorter. So a search with shorter ticks only contributes
+  // its violations, and the passes that have no bound on steps or ticks.
   if (timing === 'finer grid' && entry.kind === 'undecided') return [];
   if (entry.kind !== 'no run') return [entry];
   if (timing === 'finer grid' && (entry.within.events ?? entry.within.depth) !== undefined)
@@ -205,8 +205,8 @@ export function needsCounts(search: ScheduledSearch): boolean {
   if (policy.stateCost === undefined || isProved || ledger.oddDelay) return false;
   const [plain, ...others] = variant.searches;
   if (others.length === 0) return true;
-  // If another search has explored the whole variant, the result reports that search's numbers of states. After a
-  // covering search, this search is still needed, because covering doesn't show which values keep growing.
+  // If another search has visited all states, the result reports that search's counts, so this one isn't needed. The
+  // covering search is an exception, because it doesn't show which values keep growing.
   if (variant.isExplored && !others.some(({ outcome }) => outcome?.covering)) return false;
   if (variant.wantsPlainResult && plain!.state === 'running') return search === plain;
   const hasCounts = others.some((one) => one.outcome && one.policy.stateCost !== undefined);

@@ -63,8 +63,8 @@ export interface SearchPolicy {
   readonly endsTurn?: (search: ScheduledSearch, sliced: SlicedSearch) => boolean;
 
   /**
-   * Whether the search keeps its memory when a search that has found all its states needs more. Only the prover with
-   * the highest share is asked.
+   * Whether this search refuses to give its memory to another search that has found all its states, and only has to
+   * decide the properties. The schedule only asks the prover with the highest share.
    */
   readonly keepsMemory?: (search: ScheduledSearch) => boolean;
   /** Stops the search because others need its memory. By default, the search reports nothing and is postponed. */

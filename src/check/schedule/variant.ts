@@ -125,7 +125,7 @@ export class Variant {
   get allowsHelpers(): boolean {
     const { options, model } = this;
     if (this.isPrimary && this.ledger.settings.first?.runsAlone === true) return false;
-    // Of the variants that the schedule has added, only those with aging can have helpers.
+    // Helpers, such as the covering search, only join the variant that the options describe, or a variant with aging.
     if (!this.isPrimary && model.clocks?.ages === undefined) return false;
     const modes = ['auto', ...modesIn(options)] as const;
     return options.search !== 'breadth-first' && takesTurns(modes, model.protocol);
@@ -196,9 +196,9 @@ export class Variant {
   }
 
   /**
-   * Whether this variant is decided: it has a violation, or its searches have finished. Finishing doesn't count if it
-   * took a bound on runs that Faultline has chosen, or if a bound on the copies of a message has left a property
-   * undecided.
+   * Whether this variant is decided: it has a violation, or its searches have finished. A search that only finished
+   * within a bound on runs that Faultline has chosen doesn't count. Nor does one that has left a property undecided
+   * because it limited the copies of each message.
    */
   get isDecided(): boolean {
     const hasChosenBound = this.outcomes.some(({ bound }) => bound?.isChosen);

@@ -41,8 +41,9 @@ export const workLimits = {
      */
     aloneIfWanted: 4_000_000,
     /**
-     * If the caller wants the plain search's number of states, helpers join that search for being slow only if it is
-     * expected to need at least this work in total. Early estimates are too high, so they must be well above this.
+     * If the caller wants the plain search's number of states, helpers join that search for being slow only if its
+     * estimated total work is at least this limit × (this limit / its work so far). The second factor discounts early
+     * estimates, which are too high.
      */
     aloneUntilEndIfWanted: 40_000_000,
     /**

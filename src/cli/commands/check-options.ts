@@ -136,7 +136,7 @@ export const checkDeclaration = {
           ),
           alias: 'depthFirst',
         },
-        shorten: { ...switchOption('no effect: counterexamples are the shortest'), isHidden: true },
+        shorten: { ...switchOption('no effect on a check'), isHidden: true },
         faultsUpTo: countOption(
           'check with 0 faults, then with 1, and so on up to n; stop at the first violation',
           0,

@@ -214,9 +214,9 @@ export function entriesOfClimb(climb: Climb): Ledger {
       : "a long, fair run doesn't reach the goal, which looks like a livelock, unless it is an even longer job";
     return { kind: 'suspicion', property, by: 'climb', within: {}, notes: { why, cutOff } };
   });
-  // The check keeps a suspicion alive if it needs a counter to get higher than the climb has raised any. But if a run
-  // has left the constraint or the user's bound, such a value may be unreachable in the model. So report `Infinity` as
-  // the highest value, which dismisses these suspicions.
+  // Zones may suspect a bug that needs a counter to get very high, and that keeps the property from passing unless the
+  // climb has got as high. But if a run has left the constraint or the user's bound, the model may never allow such a
+  // value. So report `Infinity` as the highest value, which dismisses these suspicions.
   const reached = climb.reach.map((one) => Math.abs(one.most));
   const most = climb.runs.hasLeftBounds ? Infinity : Math.max(0, ...reached);
   return [...livelocks, { kind: 'fact', fact: { kind: 'climbed', most } }];

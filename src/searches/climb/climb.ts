@@ -88,7 +88,10 @@ const holdChance = { nearStart: 0.4, onApproach: 0.3 };
  * held-back steps get this many times less of that work.
  */
 const disturbedFaultRunCost = 6;
-/** Every second run of `#tryFaultsFromRecord` starts where a number has one of its highest values: one of this many. */
+/**
+ * Every second run of `#tryFaultsFromRecord` starts from a state in which a number has one of its highest values so
+ * far. This is how many of the highest values it picks from.
+ */
 const latestRecordsCount = 3;
 /** After a run has repeated the steps that lead to a threshold, this many short random runs start from its end. */
 const runsAfterApproach = 3;
@@ -356,8 +359,8 @@ export class Climb {
   }
 
   /**
-   * Whether the climb has done less than this much work, and its usual tasks are still needed. They aren't once a
-   * number is known to grow and nothing else is left to find, or while all work goes to one suspected livelock.
+   * Whether the climb's usual tasks may go on, given a limit on work. They also stop while all work goes to one
+   * suspected livelock, or once a number is known to grow and nothing else is left to find.
    */
   #isBelow(work: number): boolean {
     const isAnswered = this.#options.only === 'growth' || this.hasOnlyLivelocks;

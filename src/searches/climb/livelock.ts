@@ -123,8 +123,8 @@ export class LivelockSearch {
     }
     const end = runs.unfinished.get(this.goal) ?? (history.isStuck ? undefined : history.top.run);
     const round = end && oneRoundOf(runs, end);
-    // A run that was queued by `follow` may have filled a list on purpose. Emptying that list takes long, but isn't a
-    // livelock.
+    // A run from the queue of suspects may have filled a list on purpose, to cross a threshold. Emptying that list
+    // takes long, so don't report a livelock if the run may yet end.
     this.found = suspect && !path && round?.livelock!.mayEnd ? undefined : round;
     if (suspect) this.#suspectsWork += history.work;
     this.#roundsMax = Math.max(this.#roundsMax, history.records.length);

@@ -73,8 +73,8 @@ export class RareStates {
     const runsMax = runsPerCombination * (this.#wholes.size + this.#pairs.size);
     let run = (this.#runCount % 2 === 0 ? this.#wholes : this.#pairs).draw(this.#random);
     if (run === undefined || this.#runCount > runsMax) return undefined;
-    // If the network keeps delivered messages, many are always in flight. A run that delivers first whenever many are
-    // in flight would then do nothing else.
+    // Turn off the rule that delivers messages first when many are in flight. In a network that keeps delivered
+    // messages, many are always in flight, so the run would do nothing but deliver.
     const strategy = { ...this.#strategies.wandering(this.#faultWeight), limitsBacklog: false };
     for (const end = Math.min(run.length + stepsPerRun, this.#stepsMax); run.length < end;) {
       const steps = this.#runs.stepsFrom(run);

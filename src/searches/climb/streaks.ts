@@ -143,8 +143,8 @@ export class Streaks {
       )
       .map(({ strategy }) => strategy.stimulus!);
     for (const { id } of run ? stimuliAmong(runs.stepsFrom(run), run) : []) {
-      // The same stimulus can appear as many actions: it may carry a new id each time, or follow the same fault on
-      // another message. So limit the streaks whose stimuli differ only in their ids.
+      // One stimulus can appear as many different actions, for example with a new id each time. So limit how many runs
+      // repeat stimuli that differ only in their ids.
       const alike = known.filter((one) => runs.hashesOf(one).shape === runs.hashesOf(id).shape);
       if ((known.includes(id) && !run!.disturbance) || alike.length > stimuliMax) continue;
       this.#all.push(this.#newStreak(run!, id, 'if many'));

@@ -47,7 +47,8 @@ export class ShardLog {
   /** Whether this process has caught up: it has read all entries that were in the shared log before it joined. */
   get isCurrent(): boolean {
     const { shard, run } = this.#link;
-    // An entry from a later restart of the search also means that all entries of this search have been read.
+    // This process has read all older entries of the log once it reads its own entry about joining, or an entry from a
+    // later restart of the search.
     return this.#runs.get(shard) === run || (this.#held.note?.round ?? 0) > this.#round;
   }
 

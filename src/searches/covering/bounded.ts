@@ -170,7 +170,8 @@ export class BoundedSearch implements SlicedSearch {
 
   /**
    * The results with at most `max` copies of each message, from a search that cuts off states with more and one that
-   * loses the surplus. Undefined if they need too much work or memory.
+   * loses the surplus. Undefined if they need too much work or memory. Empty if messages contain timestamps, because
+   * only violations count then, and these are recorded directly.
    */
   *#resultsAt(
     max: number,
@@ -200,8 +201,9 @@ export class BoundedSearch implements SlicedSearch {
     if (lossy === undefined) return undefined;
     const results = cut.map((result) => {
       const other = lossy.find(({ name }) => name === result.name);
-      // The search that loses surplus copies sees the behaviors that the other search has cut off. But it can't tell
-      // whether a fair behavior stays within the bound, so use its result only if it is a violation or agrees.
+      // The search that loses surplus copies of messages has runs that the search which cuts off such states lacks. But
+      // it can't tell whether a fair run stays within the bound on copies. So use its result only if that is a
+      // violation, or has the same verdict as the other search.
       const isBetter = other?.verdict === 'violated' || other?.verdict === result.verdict;
       return isBetter ? other : result;
     });
@@ -215,8 +217,8 @@ export class BoundedSearch implements SlicedSearch {
     names: readonly string[],
   ): Pausable<readonly PropertyResult[] | undefined> {
     if (names.length === 0) return [];
-    // The searches with higher bounds on copies end within seconds anyway, by their limit on work. A limit on their
-    // states would only keep the check from passing.
+    // Only the search with the lowest bound on copies gets the caller's `statesMax`. Those with higher bounds end
+    // within seconds anyway, and a limit on their states would only keep the check from passing.
     const statesMax = this.#workEnd === Infinity ? this.#options.statesMax : undefined;
     const options = { ...this.#options, statesMax, copies, keepGoing: true };
     const search = new ExplicitSearch(askingOnly(this.#model, names), options);
@@ -293,8 +295,8 @@ export class BoundedSearch implements SlicedSearch {
   get #shortfall(): string | undefined {
     if (!this.#isDone) return 'the check ended before it had tried more';
     if (this.#limit !== undefined) return 'more copies need more memory';
-    // If the covering search left delivered messages in flight, it has local states that the protocol may never reach.
-    // Missing some of those doesn't show that the bound is too low.
+    // A bound on copies is too low if this search misses local states that the covering search has found. But a
+    // covering search that leaves delivered messages in flight may find impossible states, so it doesn't count.
     const isExact = this.#options.covered?.covering?.keepsMessages === false;
     return isExact && this.#lacksLocalStates ? 'some states of the charts need more' : undefined;
   }

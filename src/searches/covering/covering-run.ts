@@ -224,8 +224,8 @@ export class CoveringRun {
     Object.assign(this.#earlier, ofSearch, tables === 'new tables' && { moves, localSteps });
     if (tables === 'new tables') {
       this.#tables = this.#newTables();
-      // The messages that the constraint reads are now part of the control states. The constraint may therefore cut off
-      // the loop that seemed to add messages without end.
+      // Forget that a loop has seemed to add messages without end. The new search tracks the messages that the
+      // constraint reads, so the constraint may now cut that loop off.
       this.hasRepeats = false;
     }
     this.#newSearch();
@@ -256,8 +256,8 @@ export class CoveringRun {
     const starts = initialStates(system);
     if (after !== undefined)
       return [retraceActions(system, after).at(-1)?.slots ?? starts[after.initial]!];
-    // A refinement also looks at the messages of an initial state, which control states lack, so check the whole state
-    // here.
+    // A `refines` property may read the messages in flight in an initial state. Control states lack these messages, so
+    // check the whole initial states here.
     for (const slots of starts) {
       for (const check of checker.find('state', packedState(system, slots), 0))
         this.found.add(names[check]!);

@@ -20,8 +20,8 @@ import { variablesOf, type Reorder, type Variable } from './variables.ts';
  */
 export class EncodingMismatch extends Error {
   /**
-   * Whether the next attempt may still give each inbox one variable per sender. True if the only problem was a channel
-   * without a variable.
+   * Whether the restarted search may still split each inbox into one diagram variable per sender. True if the search
+   * only failed because a newly used channel had no variable.
    */
   readonly maySplit: boolean;
 

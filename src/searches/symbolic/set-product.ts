@@ -192,8 +192,8 @@ export class SetProduct {
   }
 
   /**
-   * Whether all product states of a set have the same automaton state, and the automaton can stay in it on all of them.
-   * One reachability search on system states then covers all steps inside the set.
+   * Whether a set of product states has only one state of the property's automaton, and the automaton can stay there on
+   * reading any system state of the set. A search inside the set can then ignore the automaton.
    */
   #isOneLocation(pairs: number): boolean {
     const locations = [...this.#guards.keys()].filter(

@@ -71,8 +71,9 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     if (part.value === 'reached') left = yield* notLeading(space, left, end);
     return { trace, outcome: part.value };
   }
-  // States with a step out of the constraint go first: if one reaches the goal, so do the many states that lead to it.
-  // Once one doesn't, the loop below looks for the nearest trap.
+  // First search for the goal from the states that have a step out of the constraint. If such a state reaches the goal,
+  // that also clears the many states that lead to it. At the first failure, go on to the loop below, which looks for
+  // the nearest trap.
   while (spent() < expansionsMax) {
     const border = diagrams.intersection(left, space.border);
     if (border === none) break;
@@ -86,7 +87,8 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     else if (outcome === 'not found') open = { why: whyUndecided[outcome], suspect: trace };
     else if (left !== none && spent() > limit) open = { why: tooMany };
   }
-  // Even if the nearest suspected trap is undecided, a farther state may certainly be a trap.
+  // The nearest suspected trap may have stayed undecided. If a farther state is certainly a trap, report that one
+  // instead.
   return certain === none ? (open ?? {}) : { trace: (yield* nearestIn(question, certain)).trace };
 }
 

@@ -82,8 +82,8 @@ function asymmetriesOf(
 ): readonly Asymmetry[] {
   const { role, server, inputs } = process;
   const all = ids.join(', ');
-  // `renamed` also sorts lists of processes. So `other` is renamed twice, which sorts its lists and changes nothing
-  // else.
+  // `renamed` swaps two processes, and also sorts lists of processes. Both sides of the comparison need sorted lists,
+  // so `other` is renamed twice: the second swap undoes the first, and only the sorting remains.
   const isImage = (one: unknown, other: unknown) =>
     isSameData(renamed(one, names), renamed(renamed(other, names), names));
   if (server === undefined) {

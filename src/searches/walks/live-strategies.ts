@@ -42,8 +42,8 @@ export interface ChosenMove<Own extends StepOffer = StepOffer> {
   readonly kind: OfferKind;
   readonly offer: Own;
   /**
-   * For a tick or a drift, the milliseconds. For a timer, 1 if all clocks advance to its deadline. Strategies don't set
-   * the other uses of this field, which the run chooses itself: which stimulus to take, and the order of a list in a
+   * For a tick or a drift, the milliseconds that pass. For a timer, 1 if all clocks advance to its deadline. For other
+   * steps, a strategy leaves this field to the run, which uses it to pick a stimulus or the order of a list in a
    * message.
    */
   readonly amount?: number;

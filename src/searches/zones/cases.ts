@@ -177,15 +177,16 @@ type Tree<Value> = Leaf<Value> | Fork<Value>;
 export interface Case<Value> extends Leaf<Value> {
   readonly zone: Zone;
   /**
-   * The answers on which this result depends, and which were guessed because they depend on where a second begins. If
-   * there are any, the result is only possible, and other results apply to the same part of the zone.
+   * The comparisons of times in whole seconds, such as `Math.floor(now / 1000) > expiresAt`, whose answers were guessed
+   * to get this result. A zone knows only differences of times, so it can't decide them. If there are any, the result
+   * is only possible, and other results apply to the same part of the zone.
    */
   readonly guesses: readonly AnsweredTest[];
 }
 
 /**
  * What is collected on the way down a function's tree of comparisons: the results found so far, and the answers on the
- * current branch that were guessed because they depend on where a second begins.
+ * current branch that were guessed. A zone can't decide some comparisons of times that were rounded to seconds.
  */
 interface Split<Value> {
   readonly variables: readonly ZoneVariable[];
@@ -215,8 +216,8 @@ export class Cases<Value> {
   }
 
   /**
-   * Splits a zone into parts in which the function has one result each. Results that don't depend on a guess about
-   * where a second begins come first, because they lead to real runs.
+   * Splits a zone into parts in which the function has one result each. Comparisons of times that were rounded to
+   * seconds may need a guess. Results without such a guess come first, because they lead to real runs.
    */
   split(zone: Zone, variables: readonly ZoneVariable[]): readonly Case<Value>[] {
     if (this.#root === undefined) this.#learnIn(zone, variables, noGuesses);

@@ -180,7 +180,7 @@ export class DiscreteStateTable {
   readonly #parts: DiscretePart[] = [];
   /**
    * For each copy of a message in flight, its index in `#parts`, the list of stored processes, messages and global
-   * data. 0 means that the copy isn't stored yet: that index always belongs to global data, which is stored first.
+   * data. 0 means that the copy isn't stored yet, since the index 0 never belongs to a message.
    */
   readonly #copyIds = new IntList();
   readonly #partsByKey = new Map<string | number, DiscretePart>();

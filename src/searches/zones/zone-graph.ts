@@ -69,7 +69,10 @@ export interface ZoneEffect extends DiscreteParts<SymbolicMessage> {
    * step can read or change (its `neighborhood`). So its other processes and messages may be wrong: don't read them.
    */
   readonly after: ReferenceState;
-  /** The local steps of charts that were computed for this action, including those for its other outcomes. */
+  /**
+   * The steps of charts that were computed for this action. They include those from the other branches of the action's
+   * code, which this result doesn't use.
+   */
   readonly locals: readonly OwnedStep[];
   /** If the step takes one copy from a summary of messages, that summary. */
   readonly summary: SymbolicMessage | undefined;

@@ -248,8 +248,8 @@ export class ZoneStore {
   }
 
   /**
-   * Whether the search has dropped bounds as too large to matter, and has then found a larger constant in the code, for
-   * which they may matter. The zones must then be explored again.
+   * Whether the zones must be explored again. The search drops a zone's bounds beyond the largest constant in the code,
+   * and it has found a larger constant since it dropped some.
    */
   get isOutdated(): boolean {
     const { time, counter } = this.#currentScales();

@@ -48,7 +48,8 @@ function workMaxOfAging(variant: Variant): number {
   // If something keeps growing, aging only gets the minimum of work that every variant gets, unless only messages grow
   // and a helper may cope with them.
   if (growth && (!growth.isOfMessages || running.length === 1)) return 0;
-  // Otherwise, aging never gives up if the user of `faultline check` has set `--search plain` or `--events-max`.
+  // If the user of `faultline check` has set `--search plain` or `--events-max`, aging never gives up on a model that
+  // may be finite.
   if (agesFirst && (search === 'breadth-first' || eventsMax !== undefined)) return Infinity;
   // If a delay has so many ticks that aging would have millions of states, aging gives up early.
   // This decides in `check specs/examples/durations/tikv-lease-ticks.js --fixed`.

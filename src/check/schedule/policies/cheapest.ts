@@ -72,7 +72,8 @@ export const cheapestPolicy: SearchPolicy = {
 function hasLookedForBugs({ variant: { ledger }, status }: ScheduledSearch): boolean {
   const { ample, passing, tooLow } = workLimits.cheapest;
   const { ownWork = 0 } = status;
-  // In an untimed model, the bound may still become the scope of the verdict, unless budgets have given a pass.
+  // In an untimed model, `cheapest` only counts as a mere search for bugs once budgets have given a pass. Until then,
+  // its bound may become the scope of the verdict.
   // This decides in `check specs/examples/growing/topup.ts --fixed`.
   if (ledger.model.time.timeouts !== 'timed') return ledger.passesInBudgets && ownWork >= tooLow;
   return ownWork >= (ledger.passesInBudgets || ledger.passingScopes ? ample : passing);

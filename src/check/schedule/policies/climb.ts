@@ -62,7 +62,8 @@ export const climbPolicy: SearchPolicy = {
   },
   share: (search) => {
     const { ledger } = search.variant;
-    // Once the verdicts are final, the climb only runs to find a value's maximum, and the plain search waits for that.
+    // After the verdicts are final, the climb only runs to tell the plain search whether a rising value has a maximum.
+    // It gets a full share, because the plain search waits for that answer.
     // This decides in `check specs/examples/thresholds/lock-escalation.js --fixed`.
     if (isNeedless(ledger)) return shares.full;
     // If the climb has a counterexample that the check wants, it gets a full share to shorten it and hand it over.

@@ -120,8 +120,8 @@ function waitsForAging(ledger: CheckLedger): boolean {
 }
 
 /**
- * Whether the model is a mutation that would end as `unknown` before the caller's limit on states. A mutation declares
- * a bug, so the plain search goes on to that limit.
+ * Whether the plain search should go on to the user's `statesMax` to find the bug of a mutation. That is so if the
+ * model keeps growing, and the bound on runs reached so far is too low for a verdict.
  */
 function mayFindMutation({ variant }: ScheduledSearch): boolean {
   const { model, options, settings } = variant.ledger;
@@ -183,7 +183,8 @@ function goesOnAfterVerdicts(search: ScheduledSearch): boolean {
   // If an option such as `search: 'breadth-first'` or `checkpoint` has asked for the plain search, it goes on after
   // other searches have decided the verdicts, until it gives up.
   if (isOvertaken && isNamed && (timing === 'declared' || !agesFirst)) return !givesUp(variant);
-  // If the model reads the clock and other searches have decided it, separate rules say if the plain search goes on.
+  // For a model that reads the clock and that other searches have decided, `goesOnWithClocks` says whether the plain
+  // search goes on.
   // This decides in `check specs/examples/leader-election.ts`.
   if (isOvertaken && timing !== 'declared') return goesOnWithClocks(search);
   // If zones have proved a model that the plain search probably can't finish, the plain search ends.

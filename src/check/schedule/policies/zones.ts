@@ -52,8 +52,8 @@ export const zonesPolicy: SearchPolicy = {
 };
 
 /**
- * Whether the zone search should start again: a bound of the user kept it from a proof, and that bound has since turned
- * out to cut off no run.
+ * Whether the zone search should start again. Zones prove nothing while a user's bound, such as a constraint, may cut
+ * off runs, but the searches in ticks have since shown that it cuts off none.
  */
 function mayStartAgain(last: ScheduledSearch): boolean {
   const wasHeldBack = last.fact('no proof by zones')?.isBoundTheCause === true;
@@ -153,7 +153,8 @@ function hasUsersBound(ledger: CheckLedger): boolean {
   const limitsLength = (options.eventsMax ?? options.depthMax) !== undefined;
   if (settings.prefersZones === true || !(model.protocol.constraint ?? limitsLength)) return false;
   const { searches, outcomes, hasUncutRuns } = ledger.last('aging') ?? primary;
-  // The user's bound counts while a search in ticks still runs, or if the constraint has cut off a state.
+  // The user's bound may cut off runs as long as a search in ticks hasn't ended. It certainly does if some state has
+  // violated the constraint.
   // This decides in `model-tests/honest-verdicts/scope.long.test.ts`.
   if (searches.some(mayProve) || outcomes.some((one) => one.constrainedStates > 0)) return true;
   if (outcomes.length === 0 && hasLeftConstraint(primary.model)) return true;

@@ -45,8 +45,8 @@ export interface Cell {
   /** A bit for each predicate of the property, set if that predicate is true in the cell. */
   readonly label: number;
   /**
-   * Whether the truth of the property's predicates in this cell was guessed, because it depends on where a second
-   * begins. Another cell then covers the same values with the other guess.
+   * Whether the truth of the property's predicates in this cell was guessed, because they compare times that were
+   * rounded to seconds. Another cell then covers the same values with the other guess.
    */
   readonly isGuessed?: boolean;
   /** The sets of actions that fairness demands, and that are enabled everywhere in the cell. */

@@ -453,8 +453,8 @@ export class Livelocks {
 
 /**
  * Whether a real run can take an edge between two cells whenever its times and counters meet the edge's conditions.
- * That is uncertain if the edge takes a message from a summary, or if the property's predicates in the target cell
- * depend on where a second begins.
+ * That is uncertain if the edge takes a message from a summary, or if the truth of the property's predicates in the
+ * target cell was guessed.
  */
 function isExact({ edge, to }: CellLink): boolean {
   if (edge?.mergesCopies === true && hasDueSummary(edge.target)) return false;
