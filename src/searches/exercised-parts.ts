@@ -429,7 +429,10 @@ class Exercises {
   }
 }
 
-/** To find its group, a new step is compared with at most this many earlier groups of steps with the same action. */
+/**
+ * To measure coverage faster, steps that exercise the same parts of the spec are put into one group. To find its group,
+ * a new step is compared with at most this many earlier groups that have the same action.
+ */
 const comparedMax = 16;
 
 /**

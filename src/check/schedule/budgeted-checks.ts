@@ -114,8 +114,8 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   /**
-   * Checks the model again and again, with a rising budget for some stimuli and timers: 1, 2, 3 and so on. Returns how
-   * the last check has ended.
+   * Checks the model again and again, with a budget for some stimuli and timers that rises from 1: see {@link
+   * nextBudget}. Returns how the last check has ended.
    */
   *#raiseBudget(sources: readonly GrowthSource[]): Pausable<Ending> {
     let lastWork: number | undefined;

@@ -41,16 +41,16 @@ export function isAhead(search: ScheduledSearch): boolean {
   const symbolic = running.find((one) => one.policy.stores === 'sets of states');
   // If the symbolic search has found all states, it only has to decide the properties, so it alone counts as likely to
   // give the result.
-  // This decides in `check three-phase-commit --size full --json --search auto`.
+  // This rule changes the schedule of `check three-phase-commit --size full --json --search auto`.
   if (symbolic?.status.hasVerdicts === true) return search === symbolic;
   // If there are too many messages in flight to store each copy, only the covering or the bounded search is likely to
   // give the result.
-  // This decides in `check specs/examples/retries/slots.ts`.
+  // This rule changes the schedule of `check specs/examples/retries/slots.ts`.
   if (favorsCovering(variant)) return policy.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
   // If the symbolic search is far faster than the plain search, it is ahead. The deepest search that uses a reduction
   // stays ahead beside it: each of its states stands for an unknown number of others, so the two can't be compared.
-  // This decides in `check specs/examples/growing/read-index.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/read-index.ts --fixed`.
   if (symbolic !== undefined && leadsBy(symbolicLeadFactor, symbolic))
     return search === symbolic || (search === deepest && deepest !== variant.first);
   return search === (deepest ?? symbolic ?? search);
@@ -66,11 +66,11 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   if (search === variant.first || policy.proves !== 'all states') return false;
   const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
   // A prover's trial ends after a fixed amount of work. The symbolic search gets more if it is far ahead.
-  // This decides in `check specs/examples/growing/abp.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
   // If ever more messages can be in flight, a search that stores each copy can't finish. So it doesn't get the extra
   // work with which a new prover shows how fast it is.
-  // This decides in `check specs/examples/retries/slots.ts`.
+  // This rule changes the schedule of `check specs/examples/retries/slots.ts`.
   if (hasUnboundedCopies(variant)) return policy.stores === 'any number of copies';
   return decidesAllOpen(search);
 }
@@ -108,11 +108,11 @@ function statesMinOf({ searches }: Variant): number {
 /** Whether ever more messages that are not obsolete can be in flight, so that no search can store every state. */
 export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolean {
   // Copies of a message can only be counted if the network keeps no order.
-  // This decides in `check specs/examples/retries/raft-two-terms.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/retries/raft-two-terms.ts --fixed`.
   if (model.network.order !== 'unordered') return false;
   // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp all differ, so no
   // other search sees a loop that adds copies of one message.
-  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
     return true;
   // Prefer the search that drops obsolete messages as the judge of whether messages pile up. The plain search keeps

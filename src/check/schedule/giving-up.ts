@@ -47,13 +47,13 @@ export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) =>
   if (first!.state === 'abandoned' && running.length === 0) return true;
   // If something keeps growing, the variant doesn't give up here, because that would also end its search within a bound
   // on runs. That search has its own limits on work.
-  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (mayChooseBound(variant)) return false;
   // Even a variant with little hope of a result gets some work, in which it may find a bug.
-  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js`.
+  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js`.
   if (work < workLimits.clocks.unlikely) return false;
   // If a search is half done, the variant goes on, because giving up now would waste more work than it saves.
-  // This decides in `model-tests/searches/turns/giving-up.slow.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/turns/giving-up.slow.test.ts`.
   if (running.some(isHalfDone)) return false;
   const workMax = workMaxOf(variant);
   if (work >= workMax) return true;
@@ -75,7 +75,7 @@ function isWaitTooLong(variant: Variant, workMax: number): boolean {
   const factor = 1 + (ticksLeft * statesPerTick) / plain.status.states;
   // With a limit on work, the plain search gives up if it runs alone, and would need over twice that limit to get past
   // the model's longest delay.
-  // This decides in `model-tests/searches/zones/undecided.long.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/zones/undecided.long.test.ts`.
   if (workMax < Infinity) return running.length === 1 && factor * plain.work > 2 * workMax;
   const fits = factor * plain.progress.bytes < bytesMaxOf(variant);
   const hasRival = !isAhead(plain) && isEndInSight(variant);

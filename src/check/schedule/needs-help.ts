@@ -27,24 +27,24 @@ export function needsHelp(variant: Variant): boolean {
   if (plain === undefined || !variant.allowsHelpers) return false;
   if (helper !== undefined) return true;
   // If something keeps growing, the plain search can't finish, so it needs help.
-  // This decides in `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
   if (mayChooseBound(variant)) return true;
   // If the plain search has found a loop that adds messages, it can't finish, so it needs help.
-  // This decides in `check specs/examples/retries/slots.ts`.
+  // This rule changes the schedule of `check specs/examples/retries/slots.ts`.
   if (plain.knows('unbounded messages')) return true;
   // If the climb has seen ever more messages in flight, the plain search can't finish, so it needs help.
-  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (variant.ledger.fact('growth')?.growth.isOfMessages === true) return true;
   // A variant with aging gets no help just for being slow: the helpers that speed up a finite model, such as the
   // symbolic search, don't support aging.
-  // This decides in `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
   if (!variant.isPrimary) return false;
   // If a limit has ended the plain search within about a second of work, no helper starts: so low a limit leaves no
   // room for the tables of other searches.
-  // This decides in `model-tests/searches/turns/every-caller.slow.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/turns/every-caller.slow.test.ts`.
   if (plain.state !== 'running') return plain.work >= workLimits.plain.alone;
   // If the plain search may miss the caller's deadline, it needs help.
-  // This decides in `model-tests/interfaces/stops.long.test.ts`.
+  // This rule changes the schedule in `model-tests/interfaces/stops.long.test.ts`.
   if (isLate(plain, lateFraction)) return true;
   return isSlow(plain);
 }
@@ -54,7 +54,7 @@ function isSlow(plain: ScheduledSearch): boolean {
   const { alone, aloneUntilEnd, aloneIfWanted, aloneUntilEndIfWanted } = workLimits.plain;
   // A search with few states doesn't count as slow yet. Its time goes into the charts' steps, which no helper speeds
   // up.
-  // This decides in `check specs/examples/thresholds/directory-offset-paging.js`.
+  // This rule changes the schedule of `check specs/examples/thresholds/directory-offset-paging.js`.
   if (plain.status.states < smallStatesMax && plain.work < aloneUntilEnd) return false;
   if (!plain.variant.wantsPlainResult)
     return plain.work >= alone && workAtEnd(plain) >= aloneUntilEnd;
@@ -81,7 +81,7 @@ export function favorsPlain({ first, wantsPlainResult }: Variant): boolean {
 /** Whether the model of a plain search seems infinite, or is predicted to have far more states than fit into memory. */
 export function seemsTooLarge(plain: ScheduledSearch): boolean {
   // A model that keeps growing is too large, whatever the estimate of its remaining states says.
-  // This decides in `model-tests/specs/mutations.slow.test.ts`.
+  // This rule changes the schedule in `model-tests/specs/mutations.slow.test.ts`.
   if (seemsInfinite(plain)) return true;
   const { remaining: { min = 0 } = {}, bytes, distinct } = plain.progress;
   // An infinite estimate of the remaining states is ignored. It only means that the number of states per depth still

@@ -205,23 +205,24 @@ export const workLimits = {
    */
   cheapest: {
     /**
-     * `cheapest` stops raising its bound at about this much work if the bound is far above the minimum for
-     * `holds in bounds`, or if another search has given that verdict. A higher bound would add little.
+     * The search `cheapest` stops raising its bound on timeouts and stimuli at about this much work, if that bound is
+     * far above the minimum for `holds in bounds`, or if a search that has ended has given that verdict. A higher bound
+     * would add little.
      */
     ample: 500_000,
     /**
-     * `cheapest` stops raising its bound at about this much work if the bound is high enough for `holds in bounds`. A
-     * higher bound would only widen the scope.
+     * The search `cheapest` stops raising its bound on timeouts and stimuli at about this much work, if that bound is
+     * high enough for `holds in bounds`. A higher bound would only widen the scope.
      */
     passing: 3_000_000,
     /**
-     * `cheapest` gives up at this much work if its bound is still too low for `holds in bounds`, and the next bound
-     * wouldn't be enough either.
+     * The search `cheapest` gives up at this much work if its bound on timeouts and stimuli is still too low for `holds
+     * in bounds`, and the next bound wouldn't be enough either.
      */
     tooLow: 5_000_000,
     /**
-     * `cheapest` may do up to about this much work if its next bound would be high enough for `holds in bounds`,
-     * because the verdict is otherwise `unknown`.
+     * The search `cheapest` may do up to about this much work if its next bound on timeouts and stimuli would be high
+     * enough for `holds in bounds`, because the verdict is otherwise `unknown`.
      */
     nearlyPassing: 20_000_000,
   },
@@ -240,9 +241,9 @@ export const workLimits = {
      */
     firstLook: 150_000,
     /**
-     * Once the climb has done this much work, the check stops waiting for a number to reach a maximum, unless it is
-     * still rising fast or a constant in the code may stop it. The plain search then no longer tries to visit all
-     * states.
+     * A value that seems to keep growing, such as a count of jobs, may still have a maximum. A caller that wants the
+     * exact number of states waits for this much of the climb's work to find that out, and longer while the value rises
+     * fast. After that, the model counts as infinite.
      */
     forCeiling: 1_000_000,
   },

@@ -61,8 +61,8 @@ const limitBacklogChance = 0.75;
 /** A run from a rare state draws its chance of a fault per step from this list. */
 const wanderingFaultChances = [0, 0.05, 0.2];
 /**
- * The chance that a run from a rare state begins with a fault or repair, and that another one follows such a fault at
- * once.
+ * The chance that a run from a rare state begins with a fault or repair (before `faultWeight` multiplies it), and the
+ * chance that another one follows such a fault at once.
  */
 const suddenFaultChance = { first: 0.3, next: 0.7 };
 /**

@@ -51,9 +51,9 @@ const workPerLook = 100;
 const searchShareMax = 0.5;
 
 /**
- * Repeats each stimulus, so that a list fills with equal items, which a random run almost never achieves. Whenever a
- * streak has grown by half, `probe` searches from its end, and an equally long streak of each other kind of stimulus
- * follows it.
+ * Repeats each stimulus, so that a list fills with equal items, which a random run almost never achieves. Such a run is
+ * a *streak*. As a long streak grows, `probe` now and then searches for bugs from its end, and equally long streaks of
+ * a few other stimuli follow it.
  */
 export class Streaks {
   readonly #climber: Climber;

@@ -19,11 +19,9 @@ export interface Branch {
 }
 
 /**
- * The transition relation of some moves (transition rules), for one diagram variable and all variables below it.
- *
- * Each move starts from a fixed value of one variable, its `owner`. For the variables above the owner, moves share a
- * tree of relations, which grows as moves are discovered. For those below, they share immutable linked lists of
- * updates.
+ * What some steps do to one diagram variable and all variables below it. A relation lists the alternatives for its own
+ * variable, such as "add a vote to this inbox" or "leave it alone", and each alternative points to the relation for the
+ * next variable. Steps with equal updates share these objects, and so share cached results.
  */
 export class Relation {
   /** The first of the keys under which operations on this relation cache their results: see {@link keyOffsets}. */

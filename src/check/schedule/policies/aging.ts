@@ -33,7 +33,7 @@ function agedVariant(ledger: CheckLedger): Variant {
   if ((aged.whyUnsearchable ?? ledger.stop) !== undefined || ledger.isFinal) return aged;
   // While a search such as zones gets nearly all the work, the variant isn't replaced: zones may still find more
   // durations, or prove the model.
-  // This decides in `check specs/examples/leader-election.ts`.
+  // This rule changes the schedule of `check specs/examples/leader-election.ts`.
   if (ledger.hasLeader) return aged;
   const durationsMs = ledger.fact('comparisons')?.durationsMs ?? [];
   const ages = agesForThresholds(aged.model.clocks!.ages!, durationsMs);
@@ -52,7 +52,7 @@ function workMaxOfAging(variant: Variant): number {
   // may be finite.
   if (agesFirst && (search === 'breadth-first' || eventsMax !== undefined)) return Infinity;
   // If a delay has so many ticks that aging would have millions of states, aging gives up early.
-  // This decides in `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
   if (hasTooManyTicks(ledger) && mayGiveUpEarly(variant)) return workLimits.clocks.unlikely;
   return workLimits.clocks.likely;
 }

@@ -1,7 +1,7 @@
 /**
  * The policy of the checks with budgets that Faultline chooses if something keeps growing. These checks give a budget
- * to the fewest stimuli and timers that stop the growth, and raise it: 1, 2, 3 and so on. `budgeted-checks.ts` runs
- * them. See ADR 40.
+ * of 1 to the fewest stimuli and timers that stop the growth, and then raise it. `budgeted-checks.ts` runs them. See
+ * ADR 40.
  */
 import { BudgetedChecks } from '../budgeted-checks.ts';
 import type { CheckLedger } from '../check-ledger.ts';
@@ -27,7 +27,7 @@ export const budgetsPolicy: SearchPolicy = {
     if (earlier.length > 0 || ledger.stop !== undefined || ledger.isFinal) return [];
     // While zones or a new prover get nearly all the work, budgets wait: that search may still give a proof without
     // them.
-    // This decides in `check specs/examples/growing/abp.ts --fixed`.
+    // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
     if (ledger.hasLeader) return [];
     return needsBudgets(ledger) ? [furtherVariant(ledger, 'budgets', ledger.model)] : [];
   },
@@ -48,17 +48,17 @@ function needsBudgets(ledger: CheckLedger): boolean {
   if (options.mutant !== undefined) return false;
   // If the user's `statesMax` has ended a search, no budgets are chosen: that limit asks for `unknown`, and not for a
   // smaller model.
-  // This decides in `model-tests/searches/turns/every-caller.slow.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/turns/every-caller.slow.test.ts`.
   if (variants.some(isCutByStates)) return false;
   // If a search has covered all runs, or aging has decided the model, no budgets are needed.
-  // This decides in `check specs/examples/thresholds/lock-escalation.js`.
+  // This rule changes the schedule of `check specs/examples/thresholds/lock-escalation.js`.
   if (ledger.hasAllRuns || ledger.isDecidedByAging) return false;
   // No budgets are needed if the model is decided, even if only for a limited number of copies of each message. That
   // result covers any number of retries, which a budget for the retry timer wouldn't.
-  // This decides in `check specs/examples/retries/slots.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/retries/slots.ts --fixed`.
   if (primary.timing === 'declared' && primary.isDecided) return false;
   // If the climb has shown that a value keeps growing, and no proof is expected, budgets are needed.
-  // This decides in `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
   if (variants.some(needsBound)) return true;
   if (!ledger.knows('growing list') || !primary.allowsHelpers) return false;
   // If zones have met a growing list, budgets are needed when no search in ticks can run, or when those searches have
@@ -75,12 +75,12 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
   const completed = search.fact('completed budgets');
   const callersMax = ledger.settings.workMax ?? Infinity;
   // Until some budgets give a pass, the checks go on up to a fixed amount of work.
-  // This decides in `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
   if (completed?.isPassing !== true) return ownWork < Math.min(untilPass, callersMax);
   const nextFits = (workMax: number) =>
     completed.nextWork < Math.min(workMax, callersMax) && ownWork < overrunFactor * workMax;
   // After a pass, the budgets rise only while the next check is expected to be cheap.
-  // This decides in `check specs/examples/growing/abp.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (nextFits(afterPass)) return true;
   const isMissed = (name: string) => !completed.reached().has(name);
   // If another search has taken a transition that no run within the budgets takes, a higher budget may show a bug, so

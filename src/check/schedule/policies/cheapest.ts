@@ -35,7 +35,7 @@ export const cheapestPolicy: SearchPolicy = {
   dropsObsolete: true,
   dueOn: (ledger) => {
     // While the checks with budgets are at work, `cheapest` waits: their result is stronger, and may make it needless.
-    // This decides in `check specs/examples/growing/election.ts`.
+    // This rule changes the schedule of `check specs/examples/growing/election.ts`.
     if (triesBudgets(ledger)) return [];
     return variantsNeedingHelp(ledger).filter(
       (variant) =>
@@ -55,10 +55,10 @@ export const cheapestPolicy: SearchPolicy = {
     // While `cheapest` is shortening a counterexample, it gets a full share.
     if (status.hasFinding === true) return shares.full;
     // If its bound won't be the scope of the verdict, `cheapest` only looks for bugs, and pauses after some work.
-    // This decides in `check specs/examples/durations/rpcx-dead-lease.js --fixed`.
+    // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js --fixed`.
     if (hasLookedForBugs(search)) return shares.paused;
     // In an untimed model, `cheapest` pauses once its bound is as high as it will get.
-    // This decides in `check specs/examples/growing/abp.ts --fixed`.
+    // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
     if (variant.model.time.timeouts !== 'timed' && hasFinalBound(search)) return shares.paused;
     return endsAtBound(variant) ? shares.full : shares.background;
   },
@@ -74,7 +74,7 @@ function hasLookedForBugs({ variant: { ledger }, status }: ScheduledSearch): boo
   const { ownWork = 0 } = status;
   // In an untimed model, `cheapest` only counts as a mere search for bugs once budgets have given a pass. Until then,
   // its bound may become the scope of the verdict.
-  // This decides in `check specs/examples/growing/topup.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/topup.ts --fixed`.
   if (ledger.model.time.timeouts !== 'timed') return ledger.passesInBudgets && ownWork >= tooLow;
   return ownWork >= (ledger.passesInBudgets || ledger.passingScopes ? ample : passing);
 }
@@ -90,7 +90,7 @@ function hasFinalBound(search: ScheduledSearch): boolean {
   const completed = search.fact('completed bound');
   const hasOtherPass = ledger.passingScopes !== undefined;
   // If `cheapest` hasn't completed any bound, it stops after a fixed amount of work.
-  // This decides in `check specs/examples/growing/abp.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (completed === undefined) return ownWork >= (hasOtherPass ? ample : tooLow);
   // If every property looks like a livelock in random runs, no bound would give a pass, so `cheapest` stops early.
   if (ledger.fact('followed waits')?.areAllLivelocks === true && ownWork >= passing) return true;
@@ -100,7 +100,7 @@ function hasFinalBound(search: ScheduledSearch): boolean {
     ({ name, verdict }) => verdict === 'unknown' && open.includes(name),
   );
   // If the verdict would be `unknown` with this bound, `cheapest` goes on until a better verdict is out of reach.
-  // This decides in `check specs/examples/growing/stale-promise.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/stale-promise.ts`.
   if ((bound.max < least || leavesOpen) && !hasOtherPass) return givesUpOnPass(search, completed);
   // If the next bound would have more states than a caller such as `mutate` allows, `cheapest` stops at this one.
   const callersStatesMax = ledger.options.statesMax ?? Infinity;
@@ -119,7 +119,7 @@ function givesUpOnPass(search: ScheduledSearch, completed: CompletedBound): bool
   const { max, counts } = completed.bound;
   const least = leastBound(counts);
   // `cheapest` always gets some work to reach a bound that is high enough for a pass.
-  // This decides in `check specs/examples/growing/abp.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (ownWork < tooLow) return false;
   const isNear =
     Math.max(max + 1, nearFactor * max) >= least && nextStates(search, completed) < statesMax;

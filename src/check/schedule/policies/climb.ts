@@ -42,7 +42,7 @@ export const climbPolicy: SearchPolicy = {
     const { model, readsClock } = ledger;
     const last = earlier.at(-1)?.variant;
     // The climb only starts a second time if the code has turned out to read the clock since the first climb started.
-    // This decides in `check specs/examples/growing/jobs.ts`.
+    // This rule changes the schedule of `check specs/examples/growing/jobs.ts`.
     if (last !== undefined && (hasClocks(last.model) || !readsClock)) return [];
     if (isNeedless(ledger) || !isDue(ledger)) return [];
     const withoutHorizon = readsClock ? { ...model, clocks: {} } : model;
@@ -64,15 +64,15 @@ export const climbPolicy: SearchPolicy = {
     const { ledger } = search.variant;
     // After the verdicts are final, the climb only runs to tell the plain search whether a rising value has a maximum.
     // It gets a full share, because the plain search waits for that answer.
-    // This decides in `check specs/examples/thresholds/lock-escalation.js --fixed`.
+    // This rule changes the schedule of `check specs/examples/thresholds/lock-escalation.js --fixed`.
     if (isNeedless(ledger)) return shares.full;
     // If the climb has a counterexample that the check wants, it gets a full share to shorten it and hand it over.
-    // This decides in `check specs/examples/thresholds/order-saga.js`.
+    // This rule changes the schedule of `check specs/examples/thresholds/order-saga.js`.
     if (search.status.hasFinding === true && wantsFindings(ledger)) return shares.full;
     // If the verdicts rest on budgets, a bound or a horizon, the check waits until the climb has looked beyond that
     // limit.
     const hasLimit = hasChosenLimit(ledger) || ledger.options.eventsMax !== undefined;
-    // This decides in `check specs/examples/growing/election.ts`.
+    // This rule changes the schedule of `check specs/examples/growing/election.ts`.
     if (hasLimit && hasWorkLeft(search)) return shares.full;
     return { weight: weightInBackground(search), isAwaited: false };
   },
@@ -89,11 +89,11 @@ function isDue(ledger: CheckLedger): boolean {
   const mayRunBeside = readsClock ? options.eventsMax === undefined : primary.allowsHelpers;
   // The user's bound may have cut off runs that were still waiting for a liveness goal. Once no prover is left, the
   // climb continues those runs to look for a livelock.
-  // This decides in `model-tests/searches/bounds/designs.long.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/bounds/designs.long.test.ts`.
   if (!mayRunBeside) return !isProving && searches.some(({ outcome }) => outcome?.bound);
   // If the result will rest on a limit that Faultline has chosen, the climb starts at once: the check can't pass
   // without it.
-  // This decides in `model-tests/searches/zones/combined.long.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/zones/combined.long.test.ts`.
   if (hasChosenLimit(ledger)) return true;
   const mayBeInfinite = readsClock || ledger.knows('possible growth') || needsHelp(primary);
   const startWork = readsClock || isUrgent(ledger) ? urgentStart : start;
@@ -136,15 +136,15 @@ function weightInBackground(search: ScheduledSearch): number {
   const trend = search.fact('trend');
   // While a value is high and rising, the climb gets much of the work: it will soon know whether the model is infinite,
   // which would end the other searches.
-  // This decides in `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
   if (trend?.isRising === true)
     return search.knows('likely growth') ? shares.full.weight : weights.rising;
   // If the climb has done its planned runs, or no value rises, it gets almost no work.
-  // This decides in `check specs/examples/growing/abp.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (trend?.isFinal === true || (trend?.isFlat === true && !ledger.knows('possible growth')))
     return weights.idle;
   // If other searches wait to hear whether the model is infinite, the climb gets a full share for its first runs.
-  // This decides in `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
   if (search.work < workLimits.climb.firstLook && isUrgent(ledger)) return shares.full.weight;
   return shares.background.weight;
 }
@@ -185,7 +185,7 @@ function wantsFindings(ledger: CheckLedger): boolean {
   // allows.
   if (ledger.options.depthMax !== undefined) return false;
   // If a violation is known and the check only waits for the number of states, another counterexample adds nothing.
-  // This decides in `model-tests/searches/turns/every-caller.slow.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/turns/every-caller.slow.test.ts`.
   if (waitsForCounts(ledger)) return false;
   const isProving = ledger.searches.some(isAwaitedProver);
   return !isProving || wantsAnyCounterexample(ledger) || hasChosenLimit(ledger);
@@ -197,7 +197,7 @@ function hasChosenLimit(ledger: CheckLedger): boolean {
   const aged = ledger.last('aging');
   // This check chooses no budgets or bound of its own if the user has set a bound, if the model is a mutant, or if an
   // outer check has already chosen the budgets.
-  // This decides in `check specs/examples/growing/abp.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if ((eventsMax ?? depthMax ?? mutant ?? ledger.settings.hasChosenBudgets) !== undefined)
     return false;
   if (ledger.passesInBudgets) return true;

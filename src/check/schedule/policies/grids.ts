@@ -55,7 +55,7 @@ export const gridsPolicy: SearchPolicy = {
     const last = ledger.last(...directions);
     // If the search of the last grid has failed and a new variant replaces it, start that variant now. That happens,
     // for example, if aging has treated stored times as equal that the code can tell apart.
-    // This decides in `model-tests/searches/zones/combined.long.test.ts`.
+    // This rule changes the schedule in `model-tests/searches/zones/combined.long.test.ts`.
     if (last !== undefined && last.first === undefined) return [last];
     if (ledger.searches.some(mayProve) || ledger.isFinal || ledger.oddDelay) return [];
     // If the properties hold within chosen budgets, no grid starts here: each check with budgets has tried its own
@@ -189,7 +189,7 @@ function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | u
   const { tick = 1, horizon } = ledger.primary.model.time;
   const exactAgeMs = 2 * Math.max(ages.exactAgeMs, horizon! * tick);
   // Aging keeps no time exact for longer than the longest horizon that a model may have.
-  // This decides in `model-tests/semantics/failures/premises.long.test.ts`.
+  // This rule changes the schedule in `model-tests/semantics/failures/premises.long.test.ts`.
   if (exactAgeMs > horizonMax * tick) return undefined;
   return { ...askingOnly(ledger.model, names), clocks: { ages: { ...ages, exactAgeMs } } };
 }
@@ -198,7 +198,7 @@ function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | u
 function needsMoreTime(ledger: CheckLedger, variant: Variant | undefined): boolean {
   // More time only helps a decided variant whose runs weren't cut short. A bound on events or on the depth would keep
   // the runs from reaching any later time.
-  // This decides in `check specs/examples/growing/abp.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (variant?.isDecided !== true || !variant.hasUncutRuns) return false;
   // If a violation in whole ticks is still standing, more time doesn't help: only a shorter tick can dismiss it.
   const suspected = undismissedViolationsIn(ledger.entries);

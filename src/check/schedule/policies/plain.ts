@@ -62,7 +62,7 @@ export const plainPolicy: SearchPolicy = {
       : new CheapestSearch(model, withAids(options)),
   share: (search) => {
     // If the plain search goes on after the verdicts, the check waits for its counts or its shorter trace.
-    // This decides in `check specs/examples/growing/election.ts`.
+    // This rule changes the schedule of `check specs/examples/growing/election.ts`.
     if (isSettled(search.variant)) return shares.full;
     const share = shareOfProver(search);
     return mayFindMutation(search) ? { ...share, isAwaited: true } : share;
@@ -112,7 +112,7 @@ function waitsForAging(ledger: CheckLedger): boolean {
   if (eventsMax !== undefined) return true;
   // If aging has decided the model and the caller reports aging's number of states, as `faultline check` does, the
   // search up to the horizon never starts.
-  // This decides in `model-tests/searches/turns/every-caller.slow.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/turns/every-caller.slow.test.ts`.
   if (agesFirst === true && ledger.isDecidedByAging) return true;
   const isEarly =
     aged.work < workLimits.clocks.agingBeforeHorizon && (timeUsed?.() ?? 0) <= agingTimeFraction;
@@ -153,10 +153,10 @@ function workMaxUpToHorizon(variant: Variant): number {
   // If an option has asked for this very search, the search never gives up.
   if (!variant.allowsHelpers) return Infinity;
   // If a delay outlasts the default horizon, that horizon is too short to pass, so its search gives up early.
-  // This decides in `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (ledger.outlastsHorizon) return unlikely;
   // If a delay has far too many ticks, or a process's data keeps growing, the search up to the horizon gives up early.
-  // This decides in `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
   if (hasTooManyTicks(ledger) || growth?.isOfMessages === false) return unlikely;
   // If nothing keeps growing and no delay has many ticks, the search never gives up: no other search would do better.
   if (growth === undefined && !ledger.reached.hasLongWait) return Infinity;
@@ -175,7 +175,7 @@ function goesOnAfterVerdicts(search: ScheduledSearch): boolean {
   const isProved = ledger.knows('all runs covered');
   // After a proof by zones, the plain search of a mutant or of a check with chosen budgets ends, because its number of
   // states is never reported.
-  // This decides in `model-tests/searches/zones/growing-lists.long.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/zones/growing-lists.long.test.ts`.
   if (isProved && (prefersZones === true || hasChosenBudgets === true)) return false;
   if (ledger.error !== undefined) return maySoonReachError(search, ledger.error);
   const isOvertaken = ledger.isFinal && !variant.isOver;
@@ -185,17 +185,17 @@ function goesOnAfterVerdicts(search: ScheduledSearch): boolean {
   if (isOvertaken && isNamed && (timing === 'declared' || !agesFirst)) return !givesUp(variant);
   // For a model that reads the clock and that other searches have decided, `goesOnWithClocks` says whether the plain
   // search goes on.
-  // This decides in `check specs/examples/leader-election.ts`.
+  // This rule changes the schedule of `check specs/examples/leader-election.ts`.
   if (isOvertaken && timing !== 'declared') return goesOnWithClocks(search);
   // If zones have proved a model that the plain search probably can't finish, the plain search ends.
-  // This decides in `check specs/examples/growing/sync.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/sync.ts --fixed`.
   if (isProved && !mayBeFinite(search)) return false;
   // If the caller wants the plain search's result, as the library and `--json` do, it goes on while it may deliver one.
-  // This decides in `model-tests/searches/turns/together.long.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/turns/together.long.test.ts`.
   if (variant.wantsPlainResult) return mayGiveWantedResult(search);
   // After a proof by zones, the plain search gets some more seconds, so that the result can show the exact number of
   // states.
-  // This decides in `check specs/examples/thresholds/lock-escalation.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/thresholds/lock-escalation.js --fixed`.
   if (isProved) return work < workLimits.long || isHalfDone(search);
   return maySoonShortenTrace(search);
 }
@@ -221,11 +221,11 @@ function goesOnWithClocks(search: ScheduledSearch): boolean {
   const { forCounts, forCountsInTest } = workLimits.plain;
   // A caller with `agesFirst`, such as `faultline check`, doesn't report the states up to a horizon. So only aging goes
   // on, and only while it may soon find a shorter trace.
-  // This decides in `check specs/examples/growing/jobs.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/jobs.ts`.
   if (agesFirst) return !isPrimary && maySoonShortenTrace(search);
   // Once zones have proved the model, the search with aging only goes on briefly, to count its states. In a test, so
   // does the search up to the horizon. Both end at once if counters or a very long delay make the states too many.
-  // This decides in `model-tests/searches/zones/zones.long.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/zones/zones.long.test.ts`.
   if (ledger.knows('all runs covered') && (endsAtProof || !isPrimary)) {
     const isHuge = ledger.fact('comparisons')?.hasCounters === true || ledger.reached.waitsLong;
     return !isHuge && work < (endsAtProof ? forCountsInTest : forCounts);
@@ -242,7 +242,7 @@ function goesOnWithClocks(search: ScheduledSearch): boolean {
 function mayBeFinite({ variant }: ScheduledSearch): boolean {
   const { ledger } = variant;
   // If a value seems to keep growing, the model is only finite if that value has a maximum.
-  // This decides in `check specs/examples/growing/sync.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/sync.ts --fixed`.
   if (ledger.knows('likely growth')) return mayHaveCeiling(ledger);
   return !ledger.reached.hasLongWait || (variant.wantsPlainResult && !needsHelp(variant));
 }
@@ -253,12 +253,12 @@ function maySoonShortenTrace(search: ScheduledSearch): boolean {
   const { alone, towardShorterTrace } = workLimits.plain;
   const shortest = violations.flatMap(({ property, isShortest }) => (isShortest ? property : []));
   // If each violated property has a shortest counterexample, the plain search has nothing to shorten.
-  // This decides in `check specs/examples/growing/jobs.ts --fixed`.
+  // This rule changes the schedule of `check specs/examples/growing/jobs.ts --fixed`.
   if (violations.every(({ property }) => shortest.includes(property))) return false;
   const isEarly = search.work < alone;
   // If zones have found a counterexample, the plain search only tries briefly to replace it. Such a trace skips a delay
   // in one step, so its length says nothing about the depth in ticks. It is also easier to read than many ticks.
-  // This decides in `check specs/examples/growing/jobs.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/jobs.ts`.
   if (violations.some(({ by }) => by === 'zones')) return isEarly && !reached.hasRealDurations;
   return isEarly || search.work * (growthToViolation(search) ?? Infinity) < towardShorterTrace;
 }
@@ -273,24 +273,24 @@ function mayGiveWantedResult(search: ScheduledSearch): boolean {
   const isRefuted = ledger.violations.length > 0;
   // If most of the caller's time is used, the plain search ends: going on could lose the verdicts to the caller's
   // timeout.
-  // This decides in `src/testing/check-deadline.long.test.ts`.
+  // This rule changes the schedule in `src/testing/check-deadline.long.test.ts`.
   if (isLate(search, giveUpTimeFraction)) return false;
   const isTooLarge = factor === undefined ? seemsTooLarge(search) : seemsInfinite(search);
   // If the model seems too large and the search already takes much memory, it ends: it would fill the memory in vain.
   if (isTooLarge && progress.bytes > tooLargeBytes) return false;
   // If the model is infinite, the plain search can only end at a violation, so it goes on only if a known one is near.
-  // This decides in `model-tests/specs/mutations.slow.test.ts`.
+  // This rule changes the schedule in `model-tests/specs/mutations.slow.test.ts`.
   if (needsBound(variant) && (isRefuted || !mayHaveCeiling(ledger)))
     return work * (factor ?? Infinity) < workLimits.long || work < workLimits.plain.alone;
   // If a delay of very many ticks multiplies the states, and the plain search already needs help, it ends: it would
   // take minutes to repeat what zones have found.
-  // This decides in `model-tests/searches/turns/giving-up.slow.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/turns/giving-up.slow.test.ts`.
   if (!variant.isOver && ledger.reached.waitsLong && needsHelp(variant)) return false;
   const mayFinish = canVisitAll(search);
   if (mayFinish && !(growthIn(variant) && isRefuted)) return true;
   // If the plain search wouldn't stop at any known violation, it could only find another by luck, so its work is
   // limited.
-  // This decides in `model-tests/searches/turns/together.long.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/turns/together.long.test.ts`.
   if (factor === undefined) return mayFinish && work < workLimits.long;
   return work < workLimits.long || progress.bytes * factor < bytesMaxOf(variant);
 }

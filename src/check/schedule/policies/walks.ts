@@ -51,14 +51,14 @@ export const walksPolicy: SearchPolicy = {
     // While the walks are shortening a counterexample, they get a full share.
     if (status.hasFinding === true) return shares.full;
     // If the result will rest on budgets or a bound, the check waits until the walks have looked beyond that limit.
-    // This decides in `check specs/examples/growing/election.ts`.
+    // This rule changes the schedule of `check specs/examples/growing/election.ts`.
     if (endsAtBound(variant))
       return (status.ownWork ?? 0) < workBeyondBound(variant.ledger) ? shares.full : shares.paused;
     // If no prover is left, only the walks can still find a bug, so the check waits for them.
-    // This decides in `src/check/plan.long.test.ts`.
+    // This rule changes the schedule in `src/check/plan.long.test.ts`.
     if (areLastResort(variant)) return shares.full;
     // If a prover will probably finish, the walks only run in the background.
-    // This decides in `check specs/examples/retries/slots.ts --fixed`.
+    // This rule changes the schedule of `check specs/examples/retries/slots.ts --fixed`.
     if (favorsPlain(variant) || isEndInSight(variant)) return shares.background;
     return { weight: weightWithoutHope, isAwaited: false };
   },

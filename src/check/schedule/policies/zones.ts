@@ -62,10 +62,10 @@ function mayStartAgain(last: ScheduledSearch): boolean {
 
 function isDue(ledger: CheckLedger): boolean {
   // If a delay isn't a multiple of the tick, no search in ticks can run, so zones start at once.
-  // This decides in `model-tests/searches/zones/zones.long.test.ts`.
+  // This rule changes the schedule in `model-tests/searches/zones/zones.long.test.ts`.
   if (ledger.oddDelay !== undefined) return true;
   // If zones have proved a similar model, such as a mutant's original, they start at once.
-  // This decides in `check specs/examples/thresholds/backup-retention.js`.
+  // This rule changes the schedule of `check specs/examples/thresholds/backup-retention.js`.
   if (ledger.settings.prefersZones === true) return true;
   if (!ledger.readsClock) return !hasUsersBound(ledger) && isDueWithoutClocks(ledger);
   const aging = ledger.last('aging')?.searches ?? [];
@@ -80,7 +80,7 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
   if (hasResultInTicks(ledger)) {
     // If the search in whole ticks has a result but may have missed a run between two ticks, zones start to look for
     // one.
-    // This decides in `check etcd-kv --size drifting --json`.
+    // This rule changes the schedule of `check etcd-kv --size drifting --json`.
     if (canAddMoments(ledger)) return true;
     const wasHeldBack = ledger.model.protocol.constraint !== undefined && !ledger.hasAllStates;
     // With a user's constraint, zones wait for the result in ticks. If the constraint has cut off no run, they now
@@ -92,10 +92,10 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
   if (!primary.searches.some(mayProve))
     return primary.first?.limit === 'statesMax' && primary.allowsHelpers && reached.waitsLong;
   // If a counter will probably turn out to keep growing, zones start without waiting for the climb to confirm that.
-  // This decides in `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
   if (hasCounter && primary.allowsHelpers && ledger.options.mutant === undefined) return true;
   // If a delay of a hundred ticks or more multiplies the states, zones start at once.
-  // This decides in `check specs/examples/durations/rpcx-dead-lease.js`.
+  // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js`.
   if (primary.allowsHelpers && reached.waitsLong) return true;
   // With a delay of 20 to 99 ticks, zones only start once the plain search is slow, which that delay may have caused.
   return reached.hasLongWait && needsHelp(primary) && !favorsPlain(primary);
@@ -127,19 +127,19 @@ function leadWorkOf(search: ScheduledSearch): number {
   const canProve = !search.knows('no proof by zones');
   // If zones can't give a proof and all states in ticks are visited, zones only look briefly for a run between the
   // ticks.
-  // This decides in `check redlock --size full --json --search auto`.
+  // This rule changes the schedule of `check redlock --size full --json --search auto`.
   if (!canProve && ledger.hasAllStates) return withoutProof;
   // If zones are about to end, follow a hint at a violation, or are the only search that can run, they get the most
   // work.
-  // This decides in `check specs/examples/thresholds/credit-window.js`.
+  // This rule changes the schedule of `check specs/examples/thresholds/credit-window.js`.
   if (search.status.isPromising === true || ledger.oddDelay !== undefined) return promising;
   // If a very long delay leaves a search in ticks little hope, zones get more work than usual.
-  // This decides in `check specs/examples/durations/rpcx-dead-lease.js`.
+  // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js`.
   if (canProve && ledger.reached.waitsLong) return longWaits;
   const mayBeFinite =
     primary.timing === 'declared' && !primary.isOver && !ledger.knows('likely growth');
   // If the model seems finite and has no very long delay, a search in ticks is faster, so zones stay in the background.
-  // This decides in `check specs/examples/durations/rpcx-dead-lease.js --fixed`.
+  // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js --fixed`.
   if (mayBeFinite && ledger.settings.prefersZones !== true) return 0;
   return usual;
 }
@@ -155,7 +155,7 @@ function hasUsersBound(ledger: CheckLedger): boolean {
   const { searches, outcomes, hasUncutRuns } = ledger.last('aging') ?? primary;
   // The user's bound may cut off runs as long as a search in ticks hasn't ended. It certainly does if some state has
   // violated the constraint.
-  // This decides in `model-tests/honest-verdicts/scope.long.test.ts`.
+  // This rule changes the schedule in `model-tests/honest-verdicts/scope.long.test.ts`.
   if (searches.some(mayProve) || outcomes.some((one) => one.constrainedStates > 0)) return true;
   if (outcomes.length === 0 && hasLeftConstraint(primary.model)) return true;
   return limitsLength && !hasUncutRuns;
