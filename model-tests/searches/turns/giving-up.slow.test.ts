@@ -50,12 +50,46 @@ const serverWithTimer = createMachine({
   },
 });
 
-/** Has 50 positions, which multiply the states and the zones, and change nothing else. */
-const dial = createMachine({
-  initial: 'at0',
-  states: Object.fromEntries(
-    Array.from({ length: 50 }, (_, at) => [`at${at}`, { on: { turn: `at${(at + 1) % 50}` } }]),
-  ),
+/** Has positions that multiply the states and the zones, and change nothing else. */
+function dial(length: number) {
+  return createMachine({
+    initial: 'at0',
+    states: Object.fromEntries(
+      Array.from({ length }, (_, at) => [`at${at}`, { on: { turn: `at${(at + 1) % length}` } }]),
+    ),
+  });
+}
+
+/** Has four entries. Each can be evicted 200 ms after it was filled, by the cache's clock. */
+const cache = createMachine({
+  types: {} as { events: { type: 'fill' | 'evict'; key: number } },
+  context: { filledAt: [null, null, null, null] as (number | null)[] },
+  on: {
+    fill: {
+      guard: ({ context, event }) => context.filledAt[event.key] === null,
+      actions: assign(({ context, event }) => ({
+        filledAt: context.filledAt.with(event.key, Date.now()),
+      })),
+    },
+    evict: {
+      guard: ({ context, event }) => {
+        const at = context.filledAt[event.key];
+        return typeof at === 'number' && Date.now() - at >= 200;
+      },
+      actions: assign(({ context, event }) => ({
+        filledAt: context.filledAt.with(event.key, null),
+      })),
+    },
+  },
+});
+const requests = [0, 1, 2, 3].flatMap((key) => [
+  { type: 'fill' as const, key },
+  { type: 'evict' as const, key },
+]);
+
+const warmUp = createMachine({
+  initial: 'cold',
+  states: { cold: { after: { 2000: 'warm' } }, warm: {} },
 });
 
 describe('A search in ticks with a long delay', () => {
@@ -63,7 +97,7 @@ describe('A search in ticks with a long delay', () => {
     const protocol = defineProtocol({
       id: 'lease',
       roles: () => ({
-        dial: role(dial, { count: 2, stimuli: ['turn'] }),
+        dial: role(dial(50), { count: 2, stimuli: ['turn'] }),
         server: role(serverWithClock),
         client: clients(1, 100, 2200, ['want', 'finish']),
       }),
@@ -102,5 +136,27 @@ describe('A search in ticks with a long delay', () => {
         { name: 'zones', decided: ['alone'] },
       ],
     });
+  });
+});
+
+describe('The search up to the default horizon', () => {
+  it('ends once aging has decided the model, if the caller reports the states of aging', () => {
+    const protocol = defineProtocol({
+      id: 'cache',
+      roles: () => ({
+        cache: role(cache, { stimuli: requests }),
+        dial: role(dial(3), { stimuli: ['turn'] }),
+        warmUp: role(warmUp),
+      }),
+      time,
+      properties: ({ alwaysReachable }) => ({
+        canFill: alwaysReachable(
+          'an entry can always be filled',
+          (view) => view.process('cache').context.filledAt[0] !== null,
+        ),
+      }),
+    });
+    const result = checkSync(protocol, { search: 'auto', agesFirst: true, statesMax: 100_000_000 });
+    expect(result.verdict).toBe('holds in bounds');
   });
 });

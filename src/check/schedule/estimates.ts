@@ -26,7 +26,10 @@ const symbolicTrialFactor = 2;
 const coveringFraction = 0.25;
 /** Two searches count as equally large if one has this fraction of the other's states up to the same depth. */
 const sameSizeFraction = 0.9;
-/** A search counts as likely to finish if it is expected to need less than this many times its work so far. */
+/**
+ * A search counts as likely to finish if it is expected to need less than this many times its work so far, or this
+ * many times `workLimits.long` if that is more.
+ */
 const hopefulFactor = 10;
 /** The memory to assume if the caller has set no limit: 32 GiB. */
 const defaultBytesMax = 2 ** 35;

@@ -112,8 +112,8 @@ export const workLimits = {
     unlikely: 3_000_000,
     /**
      * Aging gives up after this much work even if nothing speaks against a result, so that the check ends. The search up
-     * to the horizon has this limit only if it just counts states, or if it may finish in spite of growing messages or
-     * a long delay. A search that is half done goes on.
+     * to the horizon has this limit only if it just counts states that no option has asked for, or if it may finish in
+     * spite of growing messages or a long delay. A search that is half done goes on.
      */
     likely: 30_000_000,
   },

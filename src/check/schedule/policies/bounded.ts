@@ -14,8 +14,9 @@ import { workLimits } from '../work-limits.ts';
 
 /**
  * The bounded search joins a plain search with ever more messages in flight, if a property is open that covering can't
- * decide. `helperPolicy` in `provers.ts` adds the conditions that all helpers share.
- * Unlike the helpers that try to visit all states, this search also starts if a process's data keeps growing.
+ * decide. It first waits a while for covering to decide the safety properties. `helperPolicy` in `provers.ts` adds the
+ * conditions that all helpers share. Unlike the helpers that try to visit all states, this search also starts if a
+ * process's data keeps growing.
  */
 export const boundedPolicy = helperPolicy({
   name: 'bounded',

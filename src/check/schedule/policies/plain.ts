@@ -1,7 +1,7 @@
 /**
  * The policy of the plain search, with which every check begins. Users' scripts rely on its numbers of states and its
- * shortest traces, so every caller is taken to want its result, unless it passes `search: 'auto'`. For such a caller,
- * the plain search goes on after other searches have decided the verdicts, as long as it can finish.
+ * shortest traces, so every caller is taken to want its result, unless it passes `search: 'auto'`. If its result is
+ * wanted, the plain search goes on after other searches have decided the verdicts, as long as it can finish.
  */
 import type { FaultlineError } from '../../../base/errors.ts';
 import { SpecError } from '../../../engine/verdict/trace.ts';
@@ -134,6 +134,10 @@ function mayFindMutation({ variant }: ScheduledSearch): boolean {
 /** Whether the search up to the default horizon can add nothing to what other searches have found. */
 function isHorizonUseless(variant: Variant): boolean {
   const { ledger, running } = variant;
+  // If aging has decided the model for all time, and the caller reports aging's number of states, the horizon adds
+  // nothing.
+  // This rule changes the schedule in `model-tests/searches/turns/giving-up.slow.test.ts`.
+  if (ledger.options.agesFirst === true && ledger.isDecidedByAging) return true;
   if (!ledger.outlastsHorizon || !mayGiveUpEarly(variant) || running.some(isHalfDone)) return false;
   // The horizon is too short to pass. So its search adds nothing if another search, such as zones, has already given a
   // pass that covers every moment.
@@ -252,7 +256,7 @@ function maySoonShortenTrace(search: ScheduledSearch): boolean {
   const { violations, reached } = search.variant.ledger;
   const { alone, towardShorterTrace } = workLimits.plain;
   const shortest = violations.flatMap(({ property, isShortest }) => (isShortest ? property : []));
-  // If each violated property has a shortest counterexample, the plain search has nothing to shorten.
+  // If no property is violated, or each violated one has a shortest counterexample, there is nothing to shorten.
   // This rule changes the schedule of `check specs/examples/growing/jobs.ts --fixed`.
   if (violations.every(({ property }) => shortest.includes(property))) return false;
   const isEarly = search.work < alone;
