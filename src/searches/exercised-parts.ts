@@ -605,7 +605,10 @@ interface Entry {
 /** The parts of a spec, with those that have been exercised. */
 export class CoverageLog {
   readonly #entries = new Map<string, Entry>();
-  /** The keys of the parts that `mark` has met although `declare` had not added them. */
+  /**
+   * The keys of the parts of the spec that only turned up in the search's steps, and weren't known from the charts.
+   * They are listed last, sorted by name.
+   */
   readonly #discovered = new Set<string>();
 
   /** Adds a part of the spec to the log, as not yet exercised. */

@@ -62,7 +62,7 @@ interface Trend {
   readonly highest: readonly Pick<ConfirmedGrowth, 'what' | 'most'>[];
   /** Whether a value is high and still rising, so that it will soon be known whether it keeps growing. */
   readonly isRising: boolean;
-  /** Whether the first random runs are over, and no value has risen far. */
+  /** Whether the first random runs are over, no value has risen far, and no run is being kept from a liveness goal. */
   readonly isFlat: boolean;
   /** Whether random runs are still raising a value that seems to keep growing, to see if it has a maximum. */
   readonly seeksCeiling: boolean;

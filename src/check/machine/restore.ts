@@ -87,8 +87,8 @@ function lostPlaces(snapshot: AnyMachineSnapshot): readonly RestoreLoss[] {
 }
 
 /**
- * Describes how a round trip through JSON changes a value. Undefined if it doesn't. Keys whose value is undefined also
- * vanish, but few programs notice that.
+ * Describes how a round trip through JSON changes a bigint, a number that isn't finite, a Date, a Set or a Map in a
+ * value. Undefined if the value has none. Other losses, as of functions or of `undefined`, aren't reported.
  */
 function changedByJson(value: unknown): string | undefined {
   if (typeof value === 'bigint') return "JSON can't store a bigint";

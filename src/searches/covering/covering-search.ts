@@ -45,7 +45,7 @@ export interface CoveringState {
  */
 export interface CoveringLoop {
   readonly start: CoveringState;
-  /** The messages in flight after the loop has been taken once. */
+  /** The messages in flight after one pass through this repeatable path, which begins at `start`. */
   readonly bag: Bag;
 }
 

@@ -42,11 +42,11 @@ export interface RandomWalkOptions {
   readonly constraint?: StateTest | undefined;
   /** The relative probability of an action, 1 by default. Actions with 0 are never taken. */
   readonly weightOf?: (action: number) => number;
-  /** For a timed model: lets walks go on beyond `plan.depth` until long timeouts can fire, and weighs their steps. */
+  /** For a timed model: lets walks go on beyond `plan.depth`, and favors ticks, so that long timeouts can fire. */
   readonly pace?: TimedPace | undefined;
   /**
-   * Replaces the random choice. The function gets the ids of the enabled actions. To choose the initial state, it gets
-   * a -1 for each one.
+   * Replaces the random choice. The function gets the ids of the enabled actions. No action leads to an initial
+   * state, so the first call gets a list with one -1 for each initial state.
    */
   readonly pick?: Chooser<number>;
   /** Whether all walks should stop after this finding. */

@@ -121,8 +121,9 @@ export class ZoneClocks {
     const onClocks = (slack: number) =>
       deadlines.map((one) => (one.clock === nowIndex ? one : { ...one, slack }));
     const timely = this.#timely(zone, onClocks(0));
-    // Once a timer is due, its clock can't stand still. And if clocks drift, at least a millisecond must pass on the
-    // way into the zone, or a clock would have to jump between two steps of one instant.
+    // Time can't pass while a timer is due, even if its drifting clock would stand still. So a wait must start before
+    // each such deadline, which the slack -1 ensures. With drift, a wait also takes at least a millisecond, hence the
+    // shift by -1. Otherwise a clock would jump between two steps of one instant.
     const last = timely && this.driftMs > 0 ? this.shifted(timely, -1, onClocks(-1)) : timely;
     const earlier = last && this.#timely(unbounded(last, this.clocks, 'below'), onClocks(-1));
     return [
