@@ -156,7 +156,7 @@ describe('The search up to the default horizon', () => {
         ),
       }),
     });
-    const result = checkSync(protocol, { search: 'auto', agesFirst: true, statesMax: 100_000_000 });
-    expect(result.verdict).toBe('holds in bounds');
+    const options = { search: 'auto', agesFirst: true, statesMax: 100_000_000 } as const;
+    expect(checkSync(protocol, options).verdict).toBe('holds in bounds');
   });
 });
