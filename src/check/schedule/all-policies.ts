@@ -5,5 +5,8 @@ import { zonesPolicy } from './policies/zones.ts';
 import { portablePolicies } from './portable-policies.ts';
 import type { SearchPolicy } from './search-policy.ts';
 
-/** The policies of all searches. The searches of earlier rows start first, and end last. */
+/**
+ * The policies of all searches. Each policy says when its search is due. Of searches that are due at once, those of
+ * earlier rows start first, and end last.
+ */
 export const allPolicies: readonly SearchPolicy[] = [zonesPolicy, ...portablePolicies];

@@ -92,7 +92,7 @@ export class CheckLedger {
     return this.searches.some((search) => search.knows(kind));
   }
 
-  /** The work done on all variants with a timing. Without a timing, the work of the whole check. */
+  /** The work done on the variants that treat time as `timing` says, or else the work of the whole check. */
   work(timing?: Timing): number {
     const some = this.searches.filter(({ variant }) => !timing || variant.timing === timing);
     return some.reduce((sum, { work }) => sum + work, 0);

@@ -1,6 +1,7 @@
 /**
  * A variant is the model of a check with one treatment of time, such as a shorter tick. Each search runs on one
- * variant. A model that reads no clock usually has a single one, apart from those of the climb and of the budgets.
+ * variant. A model that reads no clock usually has a single one, apart from those of zones, of the climb and of
+ * the budgets.
  */
 import { newInference, type Inference } from '../../engine/system/live-messages.ts';
 import { endsSearch } from '../../engine/verdict/verdict.ts';

@@ -142,7 +142,8 @@ export class RecordHistories {
    * list would take all the work. Numbers that runs keep failing to raise cost more.
    */
   costOf({ work, records: { length }, failures, measure, isDisturbed }: MeasureHistory): number {
-    // Numbers in messages, and in the items of lists, are mostly copies of numbers elsewhere in the data.
+    // Numbers in messages are mostly copies of numbers in the data. In runs with a disturbance, the numbers in the
+    // items of lists count as copies too.
     const isCopy = measure.source !== 'data' || (isDisturbed && measure.what.includes('[]'));
     const isLengthOrCounter = measure.isLength || this.#fallen.has(measure);
     const ownFactor = isLengthOrCounter ? costFactor.lengthOrCounter : costFactor.otherData;

@@ -53,8 +53,9 @@ export class VariableOperator {
    */
   readonly sources: (number[] | undefined)[] = [];
   /**
-   * Whether this update has disabled its step for some value. It stays false for a precondition such as "this message
-   * is in the channel", because the step is only discovered in a state that satisfies that precondition.
+   * Whether this operator has met a value of its diagram variable at which the model's step is disabled. It stays false
+   * for a precondition such as "this message is in the channel", because the step is only discovered in a state that
+   * satisfies that precondition.
    */
   mayDisable = false;
   readonly #costs: OperatorCosts;

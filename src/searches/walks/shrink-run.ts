@@ -119,7 +119,8 @@ function retake(
     const found =
       labeled.find((other) => other.label === label) ??
       labeled.find(({ step }) => (step.id === undefined) === (id === undefined)) ??
-      // Accept a stale message even if the chart ignores it, because the implementation may react to it.
+      // In place of the original step, the shorter run may also deliver an old message that the chart ignores, because
+      // the implementation may react to it.
       (preferred === 'lowest' ? labeled[0] : undefined);
     if (found === undefined) continue;
     taken.push(found.step);

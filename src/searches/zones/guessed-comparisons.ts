@@ -25,8 +25,8 @@ export interface GuessedWaypoint {
 }
 
 /**
- * The time at which a run takes one of its steps. It is moved later until it fits the bounds of all zones, and the
- * answers that were guessed for comparisons of whole seconds.
+ * The time at which a run takes one of its steps. It is moved later until it fits the bounds of all zones, and until
+ * each comparison like `Math.floor(Date.now() / 1000) > expiresAt` has the result that the search has assumed for it.
  */
 interface Moment {
   time: number;

@@ -146,7 +146,7 @@ function leadWorkOf(search: ScheduledSearch): number {
 
 /**
  * Whether a user's bound may cut off runs. Zones would look beyond that bound, so they prove nothing until the searches
- * in ticks have ended without meeting it.
+ * in ticks have ended without meeting it. With the setting `prefersZones`, no bound counts.
  */
 function hasUsersBound(ledger: CheckLedger): boolean {
   const { model, options, settings, primary } = ledger;
