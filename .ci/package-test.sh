@@ -86,9 +86,7 @@ withOtherVersions() {
   withPnpm
 
   echo 'On other versions of Node'
-  on 20.19.0 oldest
-  on 22.13.0 second vitest@4 fast-check@4
-  on 24.0.0 third vitest@5 fast-check@5
+  on 26.0.0 oldest
   on 26 newest vitest@5 fast-check@5
 }
 

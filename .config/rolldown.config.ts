@@ -43,8 +43,14 @@ const shared = {
   external: isPackage,
   transform: { target: 'es2022' },
   experimental: { attachDebugInfo: 'none' },
-  // Node's CommonJS has no `import.meta.resolve`, and the code does without.
-  checks: { emptyImportMeta: false, pluginTimings: false, ineffectiveDynamicImport: false },
+  // Node's CommonJS has no `import.meta.resolve`, and the code does without. Import cycles inside zod keep the bundler
+  // from merging some chunks.
+  checks: {
+    emptyImportMeta: false,
+    pluginTimings: false,
+    ineffectiveDynamicImport: false,
+    ineffectiveChunkOptimization: false,
+  },
   onLog: (_level, { message }) => {
     throw new Error(message);
   },

@@ -58,15 +58,9 @@ const testTimeout = 20 * 60_000;
 
 /**
  * Together, these save about a fifth of the CPU time. A search makes much short-lived garbage, and the other workers leave
- * no core for collecting it in parallel. Node 20 optimizes too early for code that meets many protocols; later versions
- * don't know that flag.
+ * no core for collecting it in parallel.
  */
-const v8Flags = [
-  '--min-semi-space-size=32',
-  '--max-semi-space-size=64',
-  '--single-threaded-gc',
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []),
-];
+const v8Flags = ['--min-semi-space-size=32', '--max-semi-space-size=64', '--single-threaded-gc'];
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -96,7 +90,7 @@ function defineTests(kind: Kind): TestProjectInlineConfiguration {
       // Node limits its heap to 4 GB. The largest of the published models needs most of it.
       execArgv: [...v8Flags, '--max-old-space-size=6144'],
       // What is compiled for the quick tests need not be compiled again for the long ones.
-      experimental: { fsModuleCache: true },
+      fsModuleCache: true,
       setupFiles: ['model-tests/support/fixed-seed.ts'],
       // By default, what a test polls has to come within a second, which it may not on a busy machine.
       expect: { requireAssertions: true, poll: { timeout: 120_000 } },

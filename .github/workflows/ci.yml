@@ -40,18 +40,6 @@ jobs:
           cache: npm
       - run: .ci/run ${{ matrix.job }}
 
-  # The oldest version of Node that Faultline supports.
-  node-20:
-    runs-on: ubuntu-latest
-    timeout-minutes: 95
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 20
-          cache: npm
-      - run: .ci/run
-
   # The commands of the README. Each is a step of its own, because PowerShell goes on after a failed command.
   other-systems:
     strategy:

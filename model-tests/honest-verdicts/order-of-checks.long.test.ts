@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, fromPromise, type AnyStateMachine } from 'xstate';
 import {
@@ -160,7 +160,8 @@ describe.each(Object.entries(sharedCharts))('checks of a chart that %s', (_, mak
 
   it('give the same results in shuffled orders', async () => {
     const orders = fc.shuffledSubarray(allKinds, { minLength: allKinds.length });
-    for (const order of fc.sample(orders, { seed: 87, numRuns: 2 })) await expectSameInOrder(order);
+    for (const order of await fc.sample(orders, { seed: 87, numRuns: 2 }))
+      await expectSameInOrder(order);
   });
 
   it('give the same results if they run at the same time', async () => {

@@ -1,6 +1,6 @@
 // Model-based testing with fast-check alone: random commands drive a class and its model, and compare the two.
 // The model is the coordinator's chart of two-phase commit.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { coordinator } from 'faultline/specs/two-phase-commit';
 import { expect, it } from 'vitest';
 import { createActor, SimulatedClock, type Actor } from 'xstate';
@@ -85,11 +85,11 @@ const followsChart = (Real: typeof Coordinator) =>
 
 const options = { seed: Number(process.env.FAST_CHECK_SEED ?? 1), numRuns: 1000 };
 
-it('passes the correct coordinator', () => {
-  fc.assert(followsChart(Coordinator), options);
+it('passes the correct coordinator', async () => {
+  await fc.assert(followsChart(Coordinator), options);
 });
 
-it('catches a coordinator that counts a vote twice, and shrinks the run to three votes', () => {
-  const test = () => fc.assert(followsChart(CountingCoordinator), options);
-  expect(test).toThrow(/Counterexample: \[yes\(\w+\),yes\(\w+\),yes\(\w+\) /);
+it('catches a coordinator that counts a vote twice, and shrinks the run to three votes', async () => {
+  const test = fc.assert(followsChart(CountingCoordinator), options);
+  await expect(test).rejects.toThrow(/Counterexample: \[yes\(\w+\),yes\(\w+\),yes\(\w+\) /);
 });

@@ -11,7 +11,7 @@ import {
   type Trace,
   type TraceFile,
 } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommit } from '../../specs/two-phase-commit/spec.ts';
 import { twoPhaseCommitAbstract } from '../../specs/two-phase-commit-abstract/spec.ts';
@@ -80,7 +80,7 @@ function hashOf(text: string): number {
 describe('A trace of Faultline in the Informal Trace Format', () => {
   it.each(models)('is read back unchanged: %s', async (_, declared, choices) => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(), async (seed) => {
+      fc.property(fc.nat(), async (seed) => {
         const { protocol, property, trace } = traceToSomeState(declared, choices, seed);
         fc.pre(trace !== undefined && property !== undefined);
         const about = { spec: 'x', property };
@@ -155,9 +155,9 @@ describe('A trace with a cycle', () => {
 });
 
 describe('A trace without metadata from Faultline', () => {
-  it.each(models)('is reconstructed from some of its states: %s', (_, declared, choices) => {
+  it.each(models)('is reconstructed from some of its states: %s', async (_, declared, choices) => {
     const picks = fc.array(fc.nat(), { minLength: 40, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), picks, (seed, chosen) => {
         const { protocol, trace } = traceToSomeState(declared, choices, seed);
         fc.pre(trace !== undefined);

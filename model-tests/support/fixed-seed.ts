@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 // The random cases are the same in every run, so that a failure is caused by the commit under test.
 // To try others, use `FAST_CHECK_SEED=$RANDOM npm test`.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   modelOf,
   Simulation,
@@ -17,17 +17,17 @@ interface Box {
 }
 
 /** Finds flaws in the space-time diagrams of random walks of a protocol. */
-export function flawsOf(
+export async function flawsOf(
   protocol: Protocol,
   { numRuns, stepsMax }: { readonly numRuns: number; readonly stepsMax: number },
-): readonly string[] {
+): Promise<readonly string[]> {
   const simulations = [false, true].map((hasFaults) => simulationOf(protocol, hasFaults));
   const walk = fc.record({
     choices: fc.array(fc.nat(), { minLength: stepsMax / 2, maxLength: stepsMax }),
     stepsPerPage: fc.integer({ min: 3, max: stepsMax }),
     hasFaults: fc.boolean(),
   });
-  return fc.sample(walk, numRuns).flatMap(({ choices, stepsPerPage, hasFaults }) => {
+  return (await fc.sample(walk, { numRuns })).flatMap(({ choices, stepsPerPage, hasFaults }) => {
     const trace = walked(simulations[Number(hasFaults)] as Simulation, choices);
     const [whole] = spacetimePages(trace, { stepsPerPage: Infinity });
     return [

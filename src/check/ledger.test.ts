@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Trace } from '../engine/verdict/trace.ts';
 import type { Scope } from '../engine/verdict/verdict.ts';
@@ -219,12 +219,12 @@ describe('Any ledger', () => {
   const ledger = fc.array(entry, { maxLength: 6 });
   const options = { numRuns: 500 };
 
-  it('keeps a violation, whatever is appended', () => {
+  it('keeps a violation, whatever is appended', async () => {
     const refuted = ledger.map(confirmed).filter((one) => verdictOf(one) === 'violated');
     const keeps = (before: Ledger, more: Ledger) => {
       expect(verdictOf([...before, ...more])).toBe('violated');
     };
-    fc.assert(fc.property(refuted, ledger, keeps), options);
+    await fc.assert(fc.property(refuted, ledger, keeps), options);
   });
 
   describe('with scopes that rest on samples', () => {
@@ -239,24 +239,24 @@ describe('Any ledger', () => {
       { minLength: 1, maxLength: 3 },
     );
 
-    it('keeps a violation on an exact grid', () => {
+    it('keeps a violation on an exact grid', async () => {
       const keeps = (within: Scope, exact: NonNullable<Scope['grid']>, samples: Ledger) => {
         const found = { ...cycleOn(exact), within: { ...within, grid: exact } };
         expect(verdictOf(confirmed([found, ...samples]))).toBe('violated');
       };
-      fc.assert(fc.property(anyScope, exactGrid, sampledScopes, keeps), options);
+      await fc.assert(fc.property(anyScope, exactGrid, sampledScopes, keeps), options);
     });
 
-    it('never passes a suspicion that rests on none', () => {
+    it('never passes a suspicion that rests on none', async () => {
       const blocks = (within: Scope, samples: Ledger) => {
         fc.pre(within.grid?.sampledAfterMs === undefined);
         expect(verdictOf([suspicion(within), ...samples])).toBe('unknown');
       };
-      fc.assert(fc.property(anyScope, sampledScopes, blocks), options);
+      await fc.assert(fc.property(anyScope, sampledScopes, blocks), options);
     });
   });
 
-  it('has the same verdict in any order', () => {
+  it('has the same verdict in any order', async () => {
     const orders = ledger.chain((one) =>
       fc.tuple(fc.constant(one), fc.shuffledSubarray(one, { minLength: one.length })),
     );
@@ -265,7 +265,7 @@ describe('Any ledger', () => {
         verdictOf(one, isGoal),
         verdictOf(confirmed(one), isGoal),
       ]);
-    fc.assert(
+    await fc.assert(
       fc.property(orders, ([one, other]) => {
         expect(verdictsOf(other)).toEqual(verdictsOf(one));
       }),
@@ -273,8 +273,8 @@ describe('Any ledger', () => {
     );
   });
 
-  it('passes only by a scope, and holds only by the full one', () => {
-    fc.assert(
+  it('passes only by a scope, and holds only by the full one', async () => {
+    await fc.assert(
       fc.property(ledger, (one) => {
         const scopes = one.flatMap((it) =>
           it.kind === 'no run' && it.property === 'p' ? it.within : [],

@@ -8,9 +8,4 @@ export function tuneV8(): void {
   // At first, most steps lead to new states. V8 would conclude that their objects live long, and allocate those of all later steps in
   // the old generation: a third more memory.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  if (!process.versions.node.startsWith('20.')) return;
-  // This version optimizes a function early, and again whenever it meets other data. That takes a third of the CPU time of a short
-  // check, so the optimizer waits longer at first. Later versions do so by themselves.
-  setFlagsFromString('--interrupt-budget=400000 --no-turbo-loop-peeling');
-  setTimeout(() => setFlagsFromString('--interrupt-budget=135168'), 2000).unref();
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   limitOf,
@@ -75,8 +75,8 @@ describe('separates', () => {
 });
 
 describe('subsetsOf', () => {
-  it('returns every subset once, in list order', () => {
-    fc.assert(
+  it('returns every subset once, in list order', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.nat({ max: 20 }), { maxLength: 6 }), (items) => {
         const parts = subsetsOf(items);
         expect(new Set(parts.map((part) => part.join())).size).toBe(2 ** items.length);

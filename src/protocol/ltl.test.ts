@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FaultlineError } from '../base/errors.ts';
 import { atomsOf, ltlText, mapAtoms, parseLtl, type LtlFormula } from './ltl.ts';
@@ -95,8 +95,8 @@ describe('A formula', () => {
     );
   });
 
-  it('survives printing and parsing', () => {
-    fc.assert(
+  it('survives printing and parsing', async () => {
+    await fc.assert(
       fc.property(formulas, (formula) => {
         expect(parseLtl(ltlText(formula))).toEqual(formula);
       }),

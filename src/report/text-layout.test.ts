@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   counted,
@@ -70,16 +70,16 @@ describe('wrap', () => {
     expect(wrap('', 10)).toEqual(['']);
   });
 
-  it('never exceeds the width', () => {
-    fc.assert(
+  it('never exceeds the width', async () => {
+    await fc.assert(
       fc.property(text, fc.integer({ min: 2, max: 40 }), (long, width) => {
         for (const line of wrap(long, width)) expect(widthOf(line)).toBeLessThanOrEqual(width);
       }),
     );
   });
 
-  it('loses nothing: the lines make up the text again', () => {
-    fc.assert(
+  it('loses nothing: the lines make up the text again', async () => {
+    await fc.assert(
       fc.property(text, (long) => {
         // Wide enough for every word, and for grouped numbers of any length.
         const width = Math.max(2, ...long.split(/(?<!\d) | (?!\d)/).map(widthOf));
@@ -88,16 +88,16 @@ describe('wrap', () => {
     );
   });
 
-  it('loses no character of long words either', () => {
-    fc.assert(
+  it('loses no character of long words either', async () => {
+    await fc.assert(
       fc.property(text, fc.integer({ min: 2, max: 6 }), (long, width) => {
         expect(wrap(long, width).join('').replaceAll(' ', '')).toBe(long.replaceAll(' ', ''));
       }),
     );
   });
 
-  it('fills its lines: no first word would have fitted on the line before', () => {
-    fc.assert(
+  it('fills its lines: no first word would have fitted on the line before', async () => {
+    await fc.assert(
       fc.property(text, fc.integer({ min: 4, max: 40 }), (long, width) => {
         // A word that has to be broken begins a line of its own.
         const words = long.split(/(?<!\d) | (?!\d{3}(?!\d))/);
@@ -121,8 +121,8 @@ describe('hang', () => {
     ]);
   });
 
-  it('never exceeds the columns', () => {
-    fc.assert(
+  it('never exceeds the columns', async () => {
+    await fc.assert(
       fc.property(text, fc.integer({ min: 8, max: 40 }), (long, columns) => {
         const lines = hang('First ', long, columns);
         for (const line of lines) expect(widthOf(line)).toBeLessThanOrEqual(columns);
@@ -148,8 +148,8 @@ describe('hangItems', () => {
     ]);
   });
 
-  it('never exceeds the columns', () => {
-    fc.assert(
+  it('never exceeds the columns', async () => {
+    await fc.assert(
       fc.property(fc.array(text), fc.integer({ min: 6, max: 40 }), (items, columns) => {
         const lines = hangItems('In: ', items, columns);
         for (const line of lines) expect(widthOf(line)).toBeLessThanOrEqual(columns);
@@ -179,8 +179,8 @@ describe('onOneLine', () => {
     expect(onOneLine('\u001b[31mred\u0085\u2028')).toBe('\\u001b[31mred\\u0085\\u2028');
   });
 
-  it('leaves a text without controls as it is', () => {
-    fc.assert(
+  it('leaves a text without controls as it is', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         expect(onOneLine(text)).toBe(text);
       }),
@@ -211,9 +211,9 @@ describe('shortened', () => {
     expect(shortened('x1234567890', 6, '…')).toBe('x1234…');
   });
 
-  it('never exceeds the width', () => {
+  it('never exceeds the width', async () => {
     const text = fc.oneof(fc.string({ unit: 'grapheme' }), fc.stringMatching(/^[a-z投]*\d*$/));
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.integer({ min: 1, max: 30 }), (long, width) => {
         expect(widthOf(shortened(long, width, '…'))).toBeLessThanOrEqual(width);
       }),
@@ -347,8 +347,8 @@ describe('json lines', () => {
     );
   });
 
-  it('writes in parts what JSON.stringify writes', () => {
-    fc.assert(
+  it('writes in parts what JSON.stringify writes', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => {
         expect([...jsonText(value)].join('')).toBe(`${JSON.stringify(value, undefined, 2)}\n`);
       }),

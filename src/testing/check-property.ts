@@ -1,38 +1,46 @@
 // Apart from the public modules, whose declarations must compile without fast-check.
-import type { Arbitrary, IRawProperty, Parameters, RunDetails } from 'fast-check';
+import type { Arbitrary, Parameters, Property, RunDetails } from 'fast-check';
 
 type FastCheck = typeof import('fast-check');
 
-/** The result of fast-check. Version 5 has no `check`, and reports only to plugins. */
+/** The functions of fast-check 4 that version 5 has replaced. */
+interface FastCheck4 {
+  readonly check: <Values>(
+    property: Property<Values>,
+    parameters: Parameters<Values>,
+  ) => Promise<RunDetails<Values>>;
+  readonly infiniteStream: <Value>(item: Arbitrary<Value>) => Arbitrary<Iterator<Value>>;
+}
+
+function isVersion4(fc: FastCheck): fc is FastCheck & FastCheck4 {
+  return 'check' in fc;
+}
+
+/** The result of fast-check. Version 5 reports it only to plugins. */
 export async function checkProperty<Values>(
   fc: FastCheck,
-  property: IRawProperty<Values>,
+  property: Property<Values>,
   parameters: Parameters<Values>,
 ): Promise<RunDetails<Values>> {
-  if ('check' in fc) return fc.check(property, parameters);
-  const { assert } = fc as { readonly assert: (...given: readonly unknown[]) => Promise<void> };
+  if (isVersion4(fc)) return fc.check(property, parameters);
   return new Promise((resolve, reject) => {
     const plugin = () => ({ onAllRunsComplete: resolve });
-    assert(property, { ...parameters, noDefaultPlugins: true, plugins: [plugin] }).catch(reject);
+    fc.assert(property, { ...parameters, noDefaultPlugins: true, plugins: [plugin] }).catch(reject);
   });
 }
 
-/** Endless sequences of values. Version 5 has renamed their function. */
+/** Endless sequences of values. */
 export function endlessStream<Value>(
   fc: FastCheck,
   item: Arbitrary<Value>,
 ): Arbitrary<Iterator<Value>> {
-  if ('infiniteStream' in fc) return fc.infiniteStream(item);
-  const { iterator } = fc as {
-    readonly iterator: (...given: readonly unknown[]) => Arbitrary<Iterator<Value>>;
-  };
-  return iterator(item, { minLength: Infinity });
+  return isVersion4(fc) ? fc.infiniteStream(item) : fc.iterator(item, { minLength: Infinity });
 }
 
 /**
  * Loads an optional package.
  *
- * @param packed - The package for npm to install, such as `fast-check@4`.
+ * @param packed - The package for npm to install, such as `fast-check@5`.
  * @throws Error with the installation command if it is missing.
  */
 export async function needed<Module>(packed: string, load: () => Promise<Module>): Promise<Module> {

@@ -1,7 +1,6 @@
 // No runner tells a library the timeout of a test, so this reads their internals. Without them, a test has no timeout.
 import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
 import { clearTimeout, setTimeout } from 'node:timers';
-import { parseArgs } from 'node:util';
 
 /** How long before the runner's timeout a matcher fails, in milliseconds. */
 export const marginMs = 50;
@@ -80,7 +79,7 @@ export class TestDeadline {
 
 /** The timeout of the calling test of Vitest, Jest or `node:test`. Undefined if it has none. */
 export function currentTimeout(): TestTimeout | undefined {
-  const timeouts = [vitestTimeout(), jestTimeout(), ...nodeTimeouts(), nodeFileTimeout()];
+  const timeouts = [vitestTimeout(), jestTimeout(), ...nodeTimeouts()];
   return timeouts
     .filter((timeout) => timeout !== undefined)
     .filter(({ ms }) => ms > 0 && ms < Infinity)
@@ -357,15 +356,4 @@ function nodeTimeouts(): readonly TestTimeout[] {
     const fix = `give the test, and any suite around it, more time: test('…', { timeout: ${longerTime(ms)} }, async () => { … })`;
     return leftMs > 0 ? { ms, leftMs, isCertain, fix } : [];
   });
-}
-
-/** Before Node 24, `--test-timeout` limits the process of a whole file. */
-function nodeFileTimeout(): TestTimeout | undefined {
-  if (process.env.NODE_TEST_CONTEXT === undefined || parseInt(process.versions.node) >= 24) return;
-  const options = { 'test-timeout': { type: 'string' } } as const;
-  const ms = Number(
-    parseArgs({ args: process.execArgv, options, strict: false }).values['test-timeout'],
-  );
-  const fix = `give the file more time: node --test --test-timeout=${longerTime(ms).replace('_', '')}`;
-  return { ms, leftMs: ms - 1000 * process.uptime(), isCertain: true, isStrict: true, fix };
 }

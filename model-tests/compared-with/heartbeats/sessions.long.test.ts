@@ -3,7 +3,7 @@
  * as ordinary messages, and its server has ordinary timers.
  */
 import { checkSync, modelOf, type Protocol } from 'faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CheckRun } from '../../../src/check/check-run.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';
@@ -33,7 +33,7 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   fc.record({ kind: fc.constantFrom('touch', 'probe'), life: fc.nat(1) }),
 );
 const operations = fc.array(operation, { maxLength: 2 });
-const sketches: readonly SessionSketch[] = fc.sample(
+const sketches: readonly SessionSketch[] = await fc.sample(
   fc.record({
     server: fc.constantFrom('own', 'etcd'),
     lives: fc.tuple(

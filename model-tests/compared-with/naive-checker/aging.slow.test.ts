@@ -11,7 +11,7 @@ import {
   type CheckResult,
   type Protocol,
 } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { withProperties } from '../../../src/protocol/protocol.ts';
@@ -218,7 +218,7 @@ function withAges(protocol: Protocol): CheckResult {
 }
 
 const hasAged = ({ aging }: CheckResult) => aging !== undefined && aging.why === undefined;
-const sketches = fc.sample(agingSketch, { seed, numRuns });
+const sketches = await fc.sample(agingSketch, { seed, numRuns });
 
 describe('On random protocols that store, send, compare and subtract times', () => {
   it('aging finds the violations of a long horizon, and no others', async () => {
@@ -413,8 +413,8 @@ const uses: Record<string, (isMet: (view: View) => boolean) => Fields> = {
   }),
 };
 
-describe('On random conditions with thresholds on the times of several processes', () => {
-  const conditions = fc.sample(conditionSketch, { seed, numRuns: Math.ceil(numRuns / 2) });
+describe('On random conditions with thresholds on the times of several processes', async () => {
+  const conditions = await fc.sample(conditionSketch, { seed, numRuns: Math.ceil(numRuns / 2) });
   const orders = ['012', '021', '102', '120', '201', '210'];
 
   it('aging agrees with a long horizon in every order of the operands', () => {

@@ -1,5 +1,5 @@
 import { checkSync, strong, weak, type Fairness } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { verdictInTicks } from '../../support/established.ts';
 import { claimOf, lively, withClaim } from './lively.ts';
@@ -38,9 +38,9 @@ const fairness: fc.Arbitrary<readonly Fairness[]> = fc
   ]);
 
 describe('The search for fair behaviors', () => {
-  it('finds a violation exactly if there is one, in random protocols', { timeout }, () => {
+  it('finds a violation exactly if there is one, in random protocols', { timeout }, async () => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(lively, fairness, (sketch, fair) => {
         const random = protocolFromSketch(sketch);
         // A fairness assumption about a name that no chart has is rejected.

@@ -1,5 +1,5 @@
 import { checkSync, role, weak, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { claimOf, lively, withClaim } from './lively.ts';
@@ -50,9 +50,9 @@ function withFewTimers(sketch: ProtocolSketch): ProtocolSketch {
 }
 
 describe('An unrelated process with a periodic timer', () => {
-  it('changes no verdict in random protocols', () => {
+  it('changes no verdict in random protocols', async () => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(timed, fairness, fc.constantFrom(1, 2), (sketch, fair, ticks) => {
         const random = protocolFromSketch(withFewTimers(sketch));
         const claim = claimOf(random, fair);

@@ -1,5 +1,5 @@
 import { checkSync, type CheckResult, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { depthWithin, findingsOf } from './comparison.ts';
 import { contradictions, modes, plainCheck } from './modes.ts';
@@ -44,8 +44,8 @@ function withEarlyGo(sketch: ProtocolSketch): ProtocolSketch {
   return { ...sketch, roles };
 }
 
-describe('Stimuli that depend on the local state', () => {
-  const drawn = fc.sample(fc.tuple(protocolSketch, fc.nat(1)), { seed: 61, numRuns: 60 });
+describe('Stimuli that depend on the local state', async () => {
+  const drawn = await fc.sample(fc.tuple(protocolSketch, fc.nat(1)), { seed: 61, numRuns: 60 });
 
   it('give the states and verdicts of guards, also in the reference semantics', () => {
     let restricted = 0;

@@ -8,7 +8,7 @@ import {
   type Protocol,
 } from '#faultline';
 import { Reference, type ReferenceState } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyEventObject, type MachineContext } from 'xstate';
 import { contradictions, modes, plainCheck } from './modes.ts';
@@ -140,8 +140,8 @@ function referenceCounts(protocol: Protocol) {
   return { ...counts, distinctStates: seen.size };
 }
 
-function searchedSample() {
-  return fc.sample(clockSketch, { seed, numRuns }).flatMap((sketch) => {
+async function searchedSample() {
+  return (await fc.sample(clockSketch, { seed, numRuns })).flatMap((sketch) => {
     const protocol = protocolOf(sketch);
     const plain = plainCheck(protocol, statesMax);
     return plain === undefined ? [] : { sketch: JSON.stringify(sketch), protocol, plain };
@@ -149,8 +149,8 @@ function searchedSample() {
 }
 
 describe('On random protocols that read the clock', () => {
-  let sample: ReturnType<typeof searchedSample>;
-  beforeAll(() => void (sample = searchedSample()));
+  let sample: Awaited<ReturnType<typeof searchedSample>>;
+  beforeAll(async () => void (sample = await searchedSample()));
 
   it('the search finds the states of the reference semantics', () => {
     for (const { sketch, protocol } of sample) {

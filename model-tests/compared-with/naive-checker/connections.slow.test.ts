@@ -1,5 +1,5 @@
 import { checkSync } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { harshTuning, withDiagrams } from '../../searches/symbolic/comparison.ts';
 import { agreedAtRandom, smaller } from '../../searches/symbolic/random-protocols.ts';
@@ -10,7 +10,7 @@ import { protocolSketch } from './protocol-sketch.ts';
 
 /** `CONNECTION_SAMPLES=1000` compares more. */
 const numRuns = Number(process.env.CONNECTION_SAMPLES ?? 30);
-const sketches = fc.sample(protocolSketch, { seed: 20_261_228, numRuns });
+const sketches = await fc.sample(protocolSketch, { seed: 20_261_228, numRuns });
 
 describe('In random protocols with a ready-made server', { timeout: 6000 * numRuns }, () => {
   it('the search agrees with the reference', () => {

@@ -1,6 +1,6 @@
 import { checkSync, modelOf, type Protocol } from '#faultline';
 import { Reference, type ReferenceState } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { depthWithin } from './comparison.ts';
 import { naiveView } from './naive-view.ts';
@@ -79,27 +79,31 @@ function textOf(action: Action, role: string): string {
 }
 
 describe('Coverage', () => {
-  it('matches the actions and states of a naive search, in random protocols', { timeout }, () => {
-    fc.assert(
-      fc.property(protocolSketch, (sketch) => {
-        const protocol = protocolFromSketch(sketch);
-        const depthMax = depthWithin(protocol, statesMax);
-        const { items } = checkSync(protocol, { depthMax, keepGoing: true }).coverage;
-        const naive = naiveCoverage(protocol, depthMax);
-        const exercised = items.filter((item) => item.exercised);
-        const happened = exercised
-          .filter(({ kind }) => ['message', 'stimulus', 'timer', 'fault'].includes(kind))
-          .map(({ kind, role, name }) => `${kind} ${role} ${name}`);
-        expect(happened.sort()).toEqual([...naive.actions].sort());
-        const entered = new Set(
-          exercised
-            .filter(({ kind }) => kind === 'state')
-            .map(({ role, name }) => `${role} ${name}`),
-        );
-        // Coverage also includes transient states, which no search visits.
-        expect([...naive.states].filter((state) => !entered.has(state))).toEqual([]);
-      }),
-      { seed: 20_261_124, numRuns: 40 },
-    );
-  });
+  it(
+    'matches the actions and states of a naive search, in random protocols',
+    { timeout },
+    async () => {
+      await fc.assert(
+        fc.property(protocolSketch, (sketch) => {
+          const protocol = protocolFromSketch(sketch);
+          const depthMax = depthWithin(protocol, statesMax);
+          const { items } = checkSync(protocol, { depthMax, keepGoing: true }).coverage;
+          const naive = naiveCoverage(protocol, depthMax);
+          const exercised = items.filter((item) => item.exercised);
+          const happened = exercised
+            .filter(({ kind }) => ['message', 'stimulus', 'timer', 'fault'].includes(kind))
+            .map(({ kind, role, name }) => `${kind} ${role} ${name}`);
+          expect(happened.sort()).toEqual([...naive.actions].sort());
+          const entered = new Set(
+            exercised
+              .filter(({ kind }) => kind === 'state')
+              .map(({ role, name }) => `${role} ${name}`),
+          );
+          // Coverage also includes transient states, which no search visits.
+          expect([...naive.states].filter((state) => !entered.has(state))).toEqual([]);
+        }),
+        { seed: 20_261_124, numRuns: 40 },
+      );
+    },
+  );
 });

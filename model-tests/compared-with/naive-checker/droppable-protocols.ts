@@ -1,5 +1,5 @@
 import { propertiesFor, strong, weak } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { protocolFromSketch, type SketchView } from './protocol-from-sketch.ts';
 import { protocolSketch, type FormulaSketch, type ProtocolSketch } from './protocol-sketch.ts';
 

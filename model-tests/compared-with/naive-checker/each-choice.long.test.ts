@@ -11,7 +11,7 @@ import {
   type Fairness,
   type Protocol,
 } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { claimOf, withClaim } from './lively.ts';
@@ -60,42 +60,37 @@ describe('Fairness for each choice', () => {
       { each: ['choice'], colors: 'rg' },
     );
     await fc.assert(
-      fc.asyncProperty(
-        walker,
-        fc.constantFrom(weak, strong),
-        settings,
-        async (random, how, given) => {
-          const fairness = how({ kind: 'stimulus', event: 'move', each: given.each });
-          const sketch = { ...random, fairness: random.fairness.map(() => fairness.kind) };
-          const protocol = protocolOf(sketch, given.colors, fairness);
-          const checked = checkSync(protocol, { keepGoing: true }).properties;
-          const walked = walkSync(protocol, {
-            seed: 1,
-            walks: 5,
-            depth: 30,
-            keepGoing: true,
-          }).properties;
-          expect(checked.map(({ verdict }) => verdict === 'violated')).toEqual(
-            kinds.map((kind) => naivelyViolated(sketch, kind)),
-          );
-          for (const [at, property] of [...checked, ...walked].entries()) {
-            const { trace, verdict } = property;
-            const outcome = `${at < kinds.length ? 'check' : 'walk'} ${verdict}`;
-            seen.set(outcome, (seen.get(outcome) ?? 0) + 1);
-            if (trace === undefined) continue;
-            expect(checked[at % kinds.length]!.verdict).toBe('violated');
-            const states = [trace.start, ...trace.steps.map(({ state }) => state)];
-            const lasso = {
-              states: states.map(({ processes }) => processes[0]!.context.at as number),
-              events: trace.steps.map(({ label }) => Number(/choice=(\d)/.exec(label)![1])),
-              cycleStart: trace.cycle!.start,
-            };
-            expect(isFairLasso(sketch, lasso)).toBe(true);
-            const text = JSON.stringify(traceToJson(trace, { spec: 'walker', property }));
-            expect(replayTrace(protocol, await traceFromJson(text)).cycle).toEqual(trace.cycle);
-          }
-        },
-      ),
+      fc.property(walker, fc.constantFrom(weak, strong), settings, async (random, how, given) => {
+        const fairness = how({ kind: 'stimulus', event: 'move', each: given.each });
+        const sketch = { ...random, fairness: random.fairness.map(() => fairness.kind) };
+        const protocol = protocolOf(sketch, given.colors, fairness);
+        const checked = checkSync(protocol, { keepGoing: true }).properties;
+        const walked = walkSync(protocol, {
+          seed: 1,
+          walks: 5,
+          depth: 30,
+          keepGoing: true,
+        }).properties;
+        expect(checked.map(({ verdict }) => verdict === 'violated')).toEqual(
+          kinds.map((kind) => naivelyViolated(sketch, kind)),
+        );
+        for (const [at, property] of [...checked, ...walked].entries()) {
+          const { trace, verdict } = property;
+          const outcome = `${at < kinds.length ? 'check' : 'walk'} ${verdict}`;
+          seen.set(outcome, (seen.get(outcome) ?? 0) + 1);
+          if (trace === undefined) continue;
+          expect(checked[at % kinds.length]!.verdict).toBe('violated');
+          const states = [trace.start, ...trace.steps.map(({ state }) => state)];
+          const lasso = {
+            states: states.map(({ processes }) => processes[0]!.context.at as number),
+            events: trace.steps.map(({ label }) => Number(/choice=(\d)/.exec(label)![1])),
+            cycleStart: trace.cycle!.start,
+          };
+          expect(isFairLasso(sketch, lasso)).toBe(true);
+          const text = JSON.stringify(traceToJson(trace, { spec: 'walker', property }));
+          expect(replayTrace(protocol, await traceFromJson(text)).cycle).toEqual(trace.cycle);
+        }
+      }),
       { seed: 46, numRuns: 80 },
     );
     for (const outcome of ['check holds', 'check violated', 'walk violated']) {

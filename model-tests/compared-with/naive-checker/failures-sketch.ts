@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The budget for a fault of a random protocol: how often it may happen, and at which processes. */
 export interface BudgetSketch {

@@ -10,7 +10,7 @@ import {
   type Protocol,
   type Received,
 } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   assign,
   cancel,

@@ -135,7 +135,7 @@ function distancesByXState({ chart, stimuli, areBad, constants }: ReturnType<typ
 describe('Charts and properties that compare objects by identity', () => {
   it('have the results of plain XState', { timeout: 600_000 }, async () => {
     const found = new Set<number | undefined>();
-    for (const sketch of fc.sample(sketches, { seed, numRuns })) {
+    for (const sketch of await fc.sample(sketches, { seed, numRuns })) {
       const { count } = sketch;
       // The processes don't interact, so all of them have to take the steps.
       const expected = distancesByXState(modelOf(sketch)).map((steps) => steps && count * steps);

@@ -1,5 +1,5 @@
 import { CheckRun, defineProtocol, modelOf, role } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   and,
   assign,

@@ -1,5 +1,5 @@
 import { propertiesFor, type Fairness, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Claim } from './naive-behaviors.ts';
 import { protocolSketch, type ProtocolSketch } from './protocol-sketch.ts';
 

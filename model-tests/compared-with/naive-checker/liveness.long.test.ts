@@ -1,5 +1,5 @@
 import { checkSync, replayTrace, traceFromJson, traceToJson, type Trace } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isViolation, kinds, naivelyViolated } from './naive-lassos.ts';
 import { protocolOfWalker, walker } from './walker.ts';
@@ -7,9 +7,9 @@ import { protocolOfWalker, walker } from './walker.ts';
 const seed = 20_261_125;
 
 describe('The search for fair cycles', () => {
-  it('finds a genuine fair cycle exactly if the naive search finds a violation', () => {
+  it('finds a genuine fair cycle exactly if the naive search finds a violation', async () => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(walker, (sketch) => {
         const { properties } = checkSync(protocolOfWalker(sketch), { keepGoing: true });
         for (const kind of kinds) {
@@ -35,7 +35,7 @@ describe('The search for fair cycles', () => {
 
   it('writes cycles that a replay reproduces', async () => {
     await fc.assert(
-      fc.asyncProperty(walker, async (sketch) => {
+      fc.property(walker, async (sketch) => {
         const protocol = protocolOfWalker(sketch, { formula: '[] (p -> X (p U q))' });
         for (const property of checkSync(protocol, { keepGoing: true }).properties) {
           const { trace } = property;

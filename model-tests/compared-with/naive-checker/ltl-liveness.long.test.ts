@@ -1,6 +1,6 @@
 import { checkSync, type Trace } from '#faultline';
 import { ltlText, type LtlFormula, type TemporalFormula } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formulas } from '../spin/formulas.ts';
 import { isTrueOf } from '../spin/lasso.ts';
@@ -24,8 +24,8 @@ const asFormulas = {
 } as const;
 
 describe('An LTL property', () => {
-  it('has the verdict of the equivalent named kind, and of the naive search', () => {
-    fc.assert(
+  it('has the verdict of the equivalent named kind, and of the naive search', async () => {
+    await fc.assert(
       fc.property(walker, (sketch) => {
         const named = Object.fromEntries(kinds.map((kind) => [`${kind}Ltl`, asFormulas[kind]]));
         const { properties } = checkSync(protocolOfWalker(sketch, named), { keepGoing: true });
@@ -44,9 +44,9 @@ describe('An LTL property', () => {
     );
   });
 
-  it('is violated if some fair behavior violates the formula, with a genuine counterexample', () => {
+  it('is violated if some fair behavior violates the formula, with a genuine counterexample', async () => {
     const seen = { holds: 0, violated: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(walker, formulas(), (sketch, formula) => {
         const text = ltlText(named(formula));
         const { properties } = checkSync(protocolOfWalker(sketch, { asked: text }), {
@@ -71,8 +71,8 @@ describe('An LTL property', () => {
     expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(80);
   });
 
-  it('never holds together with its negation, because there is always a fair behavior', () => {
-    fc.assert(
+  it('never holds together with its negation, because there is always a fair behavior', async () => {
+    await fc.assert(
       fc.property(walker, formulas(), (sketch, formula) => {
         const text = ltlText(named(formula));
         const both = { asked: text, denied: `!(${text})` };

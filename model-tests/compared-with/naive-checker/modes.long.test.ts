@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { featuredProtocol, featuredSketch } from './featured-protocols.ts';
 import { contradictions, modes, plainCheck } from './modes.ts';
@@ -10,14 +10,15 @@ const seed = Number(process.env.MODES_SEED ?? 1);
 const numRuns = Number(process.env.MODES_RUNS ?? 16);
 const statesMax = 500;
 
-function searchedSample() {
+async function searchedSample() {
   const drawn = [
-    ...fc
-      .sample(featuredSketch, { seed, numRuns })
-      .map((sketch) => ({ sketch, protocol: featuredProtocol(sketch) })),
-    ...fc
-      .sample(protocolSketch, { seed, numRuns: Math.ceil(numRuns / 2) })
-      .map((sketch) => ({ sketch, protocol: protocolFromSketch(sketch) })),
+    ...(await fc.sample(featuredSketch, { seed, numRuns })).map((sketch) => ({
+      sketch,
+      protocol: featuredProtocol(sketch),
+    })),
+    ...(await fc.sample(protocolSketch, { seed, numRuns: Math.ceil(numRuns / 2) })).map(
+      (sketch) => ({ sketch, protocol: protocolFromSketch(sketch) }),
+    ),
   ];
   return drawn.flatMap(({ sketch, protocol }) => {
     const plain = plainCheck(protocol, statesMax);
@@ -26,8 +27,8 @@ function searchedSample() {
 }
 
 describe('On random protocols', () => {
-  let sample: ReturnType<typeof searchedSample>;
-  beforeAll(() => void (sample = searchedSample()));
+  let sample: Awaited<ReturnType<typeof searchedSample>>;
+  beforeAll(async () => void (sample = await searchedSample()));
 
   it.each(Object.entries(modes))('%s never contradicts the plain search', async (_, mode) => {
     let compared = 0;

@@ -1,5 +1,5 @@
 import { FaultlineError } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { obsoleteInHindsight, withObsolete } from '../../support/hindsight.ts';
 import { expectSameFindings, searched } from '../../support/same-findings.ts';
@@ -8,9 +8,9 @@ import { droppableProtocols } from './droppable-protocols.ts';
 const statesMax = 600;
 
 describe('Dropping obsolete messages from random protocols', () => {
-  it('changes no verdict if the declaration is right', () => {
+  it('changes no verdict if the declaration is right', async () => {
     const seen = { fewerStates: 0, deadlocks: 0, cycles: 0, kept: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(droppableProtocols, (protocol) => {
         const run = searched(protocol, { statesMax });
         const plain = run.result();
@@ -29,10 +29,10 @@ describe('Dropping obsolete messages from random protocols', () => {
     expect(Math.min(...Object.values(seen))).toBeGreaterThan(2);
   });
 
-  it('is refused, or changes no verdict, whatever is declared', () => {
+  it('is refused, or changes no verdict, whatever is declared', async () => {
     const seen = { refused: 0, fewerStates: 0 };
     const guesses = fc.array(fc.boolean(), { minLength: 6, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(droppableProtocols, guesses, (protocol, guess) => {
         const plain = searched(protocol, { statesMax }).result();
         if (!plain.isExplored) return;

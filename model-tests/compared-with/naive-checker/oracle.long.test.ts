@@ -1,5 +1,5 @@
 import { checkSync, type CheckResult, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { depthWithin, findingsOf } from './comparison.ts';
 import { naiveSearch } from './naive-search.ts';
@@ -12,20 +12,24 @@ const statesMax = 200;
 const timeout = 240_000;
 
 describe('The search', () => {
-  it('agrees with a naive search that uses the public functions of XState', { timeout }, () => {
-    fc.assert(
-      fc.property(protocolSketch, (sketch) => {
-        const protocol = protocolFromSketch(sketch);
-        const depthMax = depthWithin(protocol, statesMax);
-        const result = checkSync(protocol, { depthMax, keepGoing: true });
-        expect(findingsOf(result)).toEqual(naiveSearch(protocol, depthMax));
-      }),
-      { seed, numRuns: 100 },
-    );
-  });
+  it(
+    'agrees with a naive search that uses the public functions of XState',
+    { timeout },
+    async () => {
+      await fc.assert(
+        fc.property(protocolSketch, (sketch) => {
+          const protocol = protocolFromSketch(sketch);
+          const depthMax = depthWithin(protocol, statesMax);
+          const result = checkSync(protocol, { depthMax, keepGoing: true });
+          expect(findingsOf(result)).toEqual(naiveSearch(protocol, depthMax));
+        }),
+        { seed, numRuns: 100 },
+      );
+    },
+  );
 
-  it('agrees where it only counts steps that lead to known states', { timeout }, () => {
-    fc.assert(
+  it('agrees where it only counts steps that lead to known states', { timeout }, async () => {
+    await fc.assert(
       fc.property(protocolSketch, (sketch) => {
         const whole = protocolFromSketch(sketch);
         // Properties of steps need all of them, and so does a constraint.
@@ -76,8 +80,8 @@ describe('The search', () => {
   it(
     'has the same findings and traces with segments of any size, and with stored results of tests',
     { timeout },
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(protocolSketch, (sketch) => {
           const protocol = protocolFromSketch(sketch);
           const limits = { depthMax: depthWithin(protocol, 1_000), keepGoing: true };

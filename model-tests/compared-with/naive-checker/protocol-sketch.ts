@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { failuresSketch, type FailuresSketch } from './failures-sketch.ts';
 
 /** An effect of a rule in a random chart, besides the change of state. */

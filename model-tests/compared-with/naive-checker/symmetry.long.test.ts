@@ -1,5 +1,5 @@
 import { CheckRun, FaultlineError, modelOf, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { orbitCount } from '../../support/orbits.ts';
 import { symmetricFromSketch, withServer } from './protocol-from-sketch.ts';
@@ -22,18 +22,18 @@ function findingsOf(run: CheckRun) {
 }
 
 describe('Symmetry', () => {
-  it('is rejected, or finds the same in one state of each class, in random protocols', () => {
-    compareAtRandom((protocol) => protocol);
+  it('is rejected, or finds the same in one state of each class, in random protocols', async () => {
+    await compareAtRandom((protocol) => protocol);
   });
 
-  it('does the same if a role is a ready-made server', () => {
-    compareAtRandom((protocol) => withServer(protocol, 1));
+  it('does the same if a role is a ready-made server', async () => {
+    await compareAtRandom((protocol) => withServer(protocol, 1));
   });
 });
 
-function compareAtRandom(changed: (protocol: Protocol) => Protocol): void {
+async function compareAtRandom(changed: (protocol: Protocol) => Protocol): Promise<void> {
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(protocolSketch, (sketch) => {
       const protocol = changed(symmetricFromSketch(sketch));
       const plain = searched(protocol, false);

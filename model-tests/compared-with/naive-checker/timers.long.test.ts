@@ -1,5 +1,5 @@
 import { checkSync, defineProtocol, role, strong, weak } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 
@@ -108,9 +108,9 @@ function mayNeverRing(sketch: Clock): boolean {
 }
 
 describe('Fairness of timers', () => {
-  it('has the same verdict as a naive search that knows each timer', () => {
+  it('has the same verdict as a naive search that knows each timer', async () => {
     const seen = { holds: 0, violated: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(clock, (sketch) => {
         const verdict = mayNeverRing(sketch) ? 'violated' : 'holds';
         expect(checkSync(protocolOf(sketch)).verdict).toBe(verdict);

@@ -1,5 +1,5 @@
 import { defineProtocol, role, strong, weak, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createMachine } from 'xstate';
 
 /** A state graph traversed by one process. It is small enough to try every set of steps. */

@@ -1,5 +1,5 @@
 import { checkSync, defineProtocol, role, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, emit, enqueueActions, setup } from 'xstate';
 import { findingsOf } from './comparison.ts';
@@ -88,9 +88,9 @@ function protocolOf({ size, forgetful, at, late }: Ring): Protocol {
 }
 
 describe('Stored results of properties', () => {
-  it('change no answer for wide states, also if a property reads the second state late', () => {
+  it('change no answer for wide states, also if a property reads the second state late', async () => {
     const verdicts: string[] = [];
-    fc.assert(
+    await fc.assert(
       fc.property(ring, (sketch) => {
         const protocol = protocolOf(sketch);
         const shape = { stateBits: 8, tableBits: 6, testsMin: sketch.testsMin };

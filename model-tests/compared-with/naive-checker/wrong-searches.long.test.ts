@@ -1,5 +1,5 @@
 import { Reference, type ReferenceState } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isNoticed, type Wrong } from './comparison.ts';
 import type { FailuresSketch } from './failures-sketch.ts';
@@ -8,7 +8,7 @@ import { protocolSketch, type ProtocolSketch } from './protocol-sketch.ts';
 const seed = 20_261_124;
 const statesMax = 200;
 
-describe('The naive search', () => {
+describe('The naive search', async () => {
   class WithoutStutters extends Reference {
     override successors(state: ReferenceState) {
       const key = this.key(state);
@@ -161,7 +161,7 @@ describe('The naive search', () => {
     },
   ];
 
-  const sample = fc.sample(protocolSketch, { seed, numRuns: 800 });
+  const sample = await fc.sample(protocolSketch, { seed, numRuns: 800 });
 
   it.each(wrongs)('exposes a search that $how', (wrong) => {
     const { concerns = () => true, from = 0 } = wrong;

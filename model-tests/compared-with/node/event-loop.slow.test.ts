@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineProtocol, program } from 'faultline';
 import { expectNoViolation } from 'faultline/testing';
 import { expect, it, vi } from 'vitest';
@@ -40,7 +40,7 @@ const randomScript = fc
     return { origin, tasks };
   });
 
-const scripts = fc.sample(fc.noBias(randomScript), {
+const scripts = await fc.sample(fc.noBias(randomScript), {
   seed: Number(process.env.LOOP_SEED ?? 1),
   numRuns: Number(process.env.LOOP_SCRIPTS ?? 100),
 });

@@ -1,5 +1,5 @@
 import type { EventData } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { etcd } from 'faultline/specs/etcd';
 import { expect, it } from 'vitest';
 import type { Context } from '../../../specs/servers/etcd/server.ts';
@@ -170,11 +170,13 @@ it.for(Array.from({ length: runCount }, (_, seed) => seed))(
       return expected === 'error' ? [] : expected;
     };
     try {
-      const requests = fc.sample(fc.tuple(fc.constantFrom('ada', 'bob'), request), {
-        seed,
-        numRuns: 250,
-        unbiased: true,
-      });
+      const requests = await fc.sample(
+        fc.noBias(fc.tuple(fc.constantFrom('ada', 'bob'), request)),
+        {
+          seed,
+          numRuns: 250,
+        },
+      );
       for (const [index, [from, drawn]] of requests.entries()) {
         const message = requestAt((model.context as Context).store.revision, drawn);
         path.push(`${from}: ${JSON.stringify(message)}`);

@@ -9,7 +9,7 @@ import {
   weak,
 } from '#faultline';
 import type { Protocol, ViewOf } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { redis, type RedisContext, type RedisScript } from 'faultline/specs/redis';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyEventObject } from 'xstate';
@@ -347,7 +347,7 @@ describe('The role of Redis has the outcomes of a model with the whole list of w
     ['keys', onKeys, read],
     ['the lock', onLock, take],
     ['both', fc.oneof(onKeys, onLock), read],
-  ])('for %s', (_, step, probe) => {
+  ])('for %s', async (_, step, probe) => {
     const steps = fc
       .array(step, { minLength: 4, maxLength: 5 })
       .map((some) => [...some, probe, 2, probe]);
@@ -355,7 +355,7 @@ describe('The role of Redis has the outcomes of a model with the whole list of w
       const server = redis({ failovers, ttl: 3, scripts: { both } });
       expectOutcomes({ server, client: client(...all) }, plainOutcomes(all, failovers), timed);
     });
-    fc.assert(isAlike, {
+    await fc.assert(isAlike, {
       seed: 91,
       numRuns: Number(process.env.REDIS_RUNS ?? 8),
       endOnFailure: true,

@@ -1,5 +1,5 @@
 import type { EventData } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   redis,
   type RedisContext,
@@ -168,7 +168,7 @@ it('The role of Redis answers random requests like Redis', async ({ skip }) => {
     size: 'max',
   });
   const process = 'redis';
-  const isAlike = fc.asyncProperty(run, async (requests) => {
+  const isAlike = fc.property(run, async (requests) => {
     await service.clear();
     service.sent.length = 0;
     const model = new RoleRunner(redis({ scripts, ttl: redisTtlMs }));
@@ -184,7 +184,7 @@ it('The role of Redis answers random requests like Redis', async ({ skip }) => {
     await expectSameLifetimes(service, model);
   });
   try {
-    await fc.assert(isAlike, { seed: 20_261_228, numRuns, unbiased: true });
+    await fc.assert(isAlike, { seed: 20_261_228, numRuns, plugins: [fc.unbiased()] });
   } finally {
     await service.stop();
   }
@@ -199,7 +199,7 @@ it('The role of Redis loses writes like a replica that is promoted', async ({ sk
     ({ type, args }) => type !== 'timeout' && !/^watch/i.test(String(args)),
   );
   const phase = fc.array(unwatched, { maxLength: 12, size: 'max' });
-  const isAlike = fc.asyncProperty(phase, phase, phase, async (kept, lost, later) => {
+  const isAlike = fc.property(phase, phase, phase, async (kept, lost, later) => {
     for (const service of [primary, replica]) await service.clear();
     await replica.follow(primary);
     const model = new RoleRunner(redis({ scripts, ttl: redisTtlMs, failovers: 1 }));
@@ -221,7 +221,12 @@ it('The role of Redis loses writes like a replica that is promoted', async ({ sk
     ]);
   });
   try {
-    await fc.assert(isAlike, { seed: 20_261_228, numRuns, unbiased: true, endOnFailure: true });
+    await fc.assert(isAlike, {
+      seed: 20_261_228,
+      numRuns,
+      plugins: [fc.unbiased()],
+      endOnFailure: true,
+    });
   } finally {
     await Promise.all([primary.stop(), replica.stop()]);
   }
@@ -246,11 +251,11 @@ it('The role of Redis counts like Redis', async ({ skip }) => {
     script: fc.constantFrom('text', 'hash'),
     args: fc.tuple(counterValue, counterValue),
   });
-  const isAlike = fc.asyncProperty(counting, async (message) => {
+  const isAlike = fc.property(counting, async (message) => {
     await expectSameReplies(service, model, 'ada', message);
   });
   try {
-    await fc.assert(isAlike, { seed: 20_261_228, numRuns: 20 * numRuns, unbiased: true });
+    await fc.assert(isAlike, { seed: 20_261_228, numRuns: 20 * numRuns, plugins: [fc.unbiased()] });
   } finally {
     await service.stop();
   }
@@ -282,7 +287,7 @@ it('The role of Redis converts the values of scripts like Redis', async ({ skip 
     const model = new RoleRunner(redis({ scripts: { script } }));
     await expectSameReplies(service, model, 'ada', { type: 'eval', script: 'script' });
   };
-  const returnsAlike = fc.asyncProperty(scriptResult, (result) =>
+  const returnsAlike = fc.property(scriptResult, (result) =>
     compare(() => result, `return ${luaOf(result)}`),
   );
   // Before 7.2, Redis stores 0.1 as 0.10000000000000001. All versions agree on quarters.
@@ -291,14 +296,14 @@ it('The role of Redis converts the values of scripts like Redis', async ({ skip 
     fc.tuple(fc.integer(), divisor).map(([one, other]) => one / other),
     fc.constantFrom(true, false, null, 'ada', [1]),
   );
-  const passesAlike = fc.asyncProperty(argument, (given) =>
+  const passesAlike = fc.property(argument, (given) =>
     compare(
       (call) => [call('SET', 'a', given as number), call('GET', 'a')],
       `return {redis.call('SET', 'a', ${luaOf(given)}), redis.call('GET', 'a')}`,
     ),
   );
   try {
-    const parameters = { seed: 20_261_228, numRuns: 10 * numRuns, unbiased: true };
+    const parameters = { seed: 20_261_228, numRuns: 10 * numRuns, plugins: [fc.unbiased()] };
     await fc.assert(returnsAlike, parameters);
     await fc.assert(passesAlike, parameters);
   } finally {
@@ -370,7 +375,7 @@ it('The role of Redis serves blocked clients like Redis', async ({ skip }) => {
   const isRecent = await service.isAtLeast72();
   const byClient = (replies: readonly EventData[]) =>
     replies.toSorted((one, other) => String(one.to).localeCompare(String(other.to)));
-  const isAlike = fc.asyncProperty(run, async (requests) => {
+  const isAlike = fc.property(run, async (requests) => {
     await service.clear();
     const model = new RoleRunner(redis({ scripts }));
     const blocked = () => (model.context as RedisContext).blocked ?? [];
@@ -402,7 +407,12 @@ it('The role of Redis serves blocked clients like Redis', async ({ skip }) => {
     service.sent.length = 0;
   });
   try {
-    await fc.assert(isAlike, { seed: 20_261_228, numRuns, unbiased: true, endOnFailure: true });
+    await fc.assert(isAlike, {
+      seed: 20_261_228,
+      numRuns,
+      plugins: [fc.unbiased()],
+      endOnFailure: true,
+    });
   } finally {
     await service.stop();
   }

@@ -1,5 +1,5 @@
 import type { EventData } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { table, type Fields, type RowCondition, type TableRequest } from 'faultline/specs/table';
 import { Client, escapeLiteral } from 'pg';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -206,7 +206,7 @@ describe.skipIf(postgres === undefined)('The role of a table, compared with Post
   ])(
     'answers random statements alike, with ids of the type %s and the rows %j',
     async (idType, rows, ids) => {
-      const isAlike = fc.asyncProperty(
+      const isAlike = fc.property(
         fc.array(statementsFor(fc.constantFrom(...ids), isFilled(rows)), {
           maxLength: 60,
           size: 'max',
@@ -220,7 +220,7 @@ describe.skipIf(postgres === undefined)('The role of a table, compared with Post
           }
         },
       );
-      await fc.assert(isAlike, { seed: 20_261_228, numRuns, unbiased: true });
+      await fc.assert(isAlike, { seed: 20_261_228, numRuns, plugins: [fc.unbiased()] });
     },
   );
 

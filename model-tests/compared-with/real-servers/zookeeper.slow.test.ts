@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { requireShape, shape, type EventData } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ensemble } from 'faultline/specs/zookeeper';
 import type { Answer, Request, ZnodeOperation } from 'faultline/specs/zookeeper';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -234,7 +234,7 @@ describe.skipIf(!isInstalled('java') || !existsSync(zooKeeperJar))('A real ZooKe
     const name = `answers ${numRuns} series of random requests like the role, versions: ${versions}`;
     it(name, async () => {
       const seen = new Set<string>();
-      const property = fc.asyncProperty(sessionSteps(versions), (steps) =>
+      const property = fc.property(sessionSteps(versions), (steps) =>
         withSessions(versions, async (role, real) => {
           for (const { type } of await compareSteps(role, real, steps)) seen.add(type);
         }),

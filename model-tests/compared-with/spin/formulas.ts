@@ -1,5 +1,5 @@
 import type { TemporalFormula } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The propositions of random formulas are 0, 1 and 2. */
 const propositionCount = 3;

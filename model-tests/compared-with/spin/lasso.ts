@@ -1,5 +1,5 @@
 import type { TemporalFormula } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** A behavior: its states in order. After the last one, it continues at `loopStart`, forever. */
 export interface Lasso {

@@ -5,7 +5,7 @@ import {
   type LtlFormula,
   type TemporalFormula,
 } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { accepts, automatonOf, type Automaton } from './automaton.ts';
 import { formulas } from './formulas.ts';
@@ -21,11 +21,11 @@ function wrongOn(formula: TemporalFormula, automaton: Automaton, tried: readonly
 }
 
 describe('The automaton of a formula', () => {
-  it('accepts exactly the random lassos that satisfy a random formula', () => {
+  it('accepts exactly the random lassos that satisfy a random formula', async () => {
     const property = fc.property(formulas(), someLassos, (formula, tried) => {
       expect(wrongOn(formula, automatonOf(buchiOf(formula)), tried)).toEqual([]);
     });
-    fc.assert(property, { seed: 1, numRuns: 800 });
+    await fc.assert(property, { seed: 1, numRuns: 800 });
   });
 });
 
@@ -77,8 +77,8 @@ const flatText = fc
   .map((parts) => parts.flat().slice(1).join(' '));
 
 describe.skipIf(!hasSpin)('A formula without parentheses', () => {
-  it('is parsed as by SPIN, or rejected as ambiguous', () => {
-    const texts = fc.sample(flatText, { seed: 4, numRuns: 400 });
+  it('is parsed as by SPIN, or rejected as ambiguous', async () => {
+    const texts = await fc.sample(flatText, { seed: 4, numRuns: 400 });
     const read = texts.filter((text) => {
       try {
         return parseLtl(text) !== undefined;
@@ -91,7 +91,7 @@ describe.skipIf(!hasSpin)('A formula without parentheses', () => {
     expect(read.length).toBeGreaterThan(200);
     const theirs = groupedBySpin(read);
     expect(theirs).toHaveLength(read.length);
-    const tried = fc.sample(lassos, { seed: 5, numRuns: 300 });
+    const tried = await fc.sample(lassos, { seed: 5, numRuns: 300 });
     for (const [at, text] of read.entries()) {
       const ours = temporal(parseLtl(text));
       const other = temporal(theirs[at]!);

@@ -120,16 +120,14 @@ export const testingRows: Rows = {
         '"runs" of expectNoViolation is 0',
       );
       await fails(() => expectNoViolation(protocol, { stepsMax: -1 }), 'a whole number, 1 or more');
-      const before = fc.readConfigureGlobal();
       const endless = () => expectNoViolation(protocol, { runs: 1e9 });
-      try {
-        fc.configureGlobal({ ...before, skipAllAfterTimeLimit: 0, maxSkipsPerRun: 0 });
-        await fails(endless, 'fast-check stopped after');
-        fc.configureGlobal({ ...before, interruptAfterTimeLimit: 20 });
-        return await fails(endless, 'fast-check stopped after');
-      } finally {
-        fc.configureGlobal(before);
-      }
+      const skipAll = () => ({ decorateRun: () => () => new fc.PreconditionFailure() });
+      await withPlugin(skipAll, () =>
+        fails(() => expectNoViolation(protocol, { runs: 5 }), 'fast-check stopped after'),
+      );
+      return withPlugin(fc.interruptAfterTimeLimit(20), () =>
+        fails(endless, 'fast-check stopped after'),
+      );
     },
     'the runs take no step, or can judge no property': async () => {
       await fails(() => expectNoViolation(still, { runs: 5 }), 'no run took a step');
@@ -221,16 +219,9 @@ export const testingRows: Rows = {
       }, "The timers of waiter weren't compared"),
     'fast-check stops early, or no implementation takes a step': async () => {
       await fails(() => expectRunsConform(still), 'There is nothing to test');
-      const before = fc.readConfigureGlobal();
-      try {
-        fc.configureGlobal({ ...before, interruptAfterTimeLimit: 20 });
-        return await fails(
-          () => expectRunsConform(waiting, { runs: 1e9 }),
-          'fast-check stopped after',
-        );
-      } finally {
-        fc.configureGlobal(before);
-      }
+      return withPlugin(fc.interruptAfterTimeLimit(20), () =>
+        fails(() => expectRunsConform(waiting, { runs: 1e9 }), 'fast-check stopped after'),
+      );
     },
   },
   processPaths: {
@@ -279,3 +270,17 @@ export const testingRows: Rows = {
       }),
   },
 };
+
+/** Runs a function with a global plugin of fast-check. Such a plugin can't be uninstalled, so it is then switched off. */
+async function withPlugin<Value>(
+  plugin: fc.Plugin<unknown>,
+  work: () => Promise<Value>,
+): Promise<Value> {
+  let isOn = true;
+  fc.installGlobalPlugin((...given: Parameters<typeof plugin>) => (isOn ? plugin(...given) : {}));
+  try {
+    return await work();
+  } finally {
+    isOn = false;
+  }
+}

@@ -138,6 +138,13 @@ it('docs keeps an edited page, and says how to go on', async () => {
   expect((await project.run('docs', 'src')).code).toBe(0);
 });
 
+it('says that it needs a later version of Node', async () => {
+  const asOlder =
+    "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'24.1.0'})";
+  const { code, stderr } = await run([program[0], '--import', asOlder, program[1], 'list']);
+  expect([code, oneLine(stderr)]).toEqual([2, expect.stringMatching(/FL608.* with Node 24\.1\.0/)]);
+});
+
 it('says that it needs Node.js in another runtime', async () => {
   const asDeno = "data:text/javascript,process.versions.deno='2.0.0'";
   const { code, stderr } = await run([program[0], '--import', asDeno, program[1], 'list']);

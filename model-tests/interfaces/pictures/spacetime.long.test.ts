@@ -7,8 +7,8 @@ import { flawsOf, flawsOfPage } from '../../support/spacetime-flaws.ts';
 describe('a space-time diagram', () => {
   it.each(everySpec.map((protocol) => [protocol.id, protocol] as const))(
     'of a random walk of %s is legible',
-    (_id, protocol) => {
-      expect(flawsOf(protocol, { numRuns: 1, stepsMax: 24 })).toEqual([]);
+    async (_id, protocol) => {
+      expect(await flawsOf(protocol, { numRuns: 1, stepsMax: 24 })).toEqual([]);
     },
   );
 });

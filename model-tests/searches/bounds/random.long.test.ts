@@ -1,5 +1,5 @@
 import { checkSync, modelOf, role, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { CheckRun } from '../../../src/check/check-run.ts';
@@ -43,11 +43,11 @@ function withQueues(protocol: Protocol): Protocol {
   return { ...protocol, networkFor: (given) => ({ ...protocol.networkFor(given), order: 'fifo' }) };
 }
 
-const resending = randomProtocols(20_261_231, count);
+const resending = await randomProtocols(20_261_231, count);
 const families = {
-  'any network, time and faults': fc
-    .sample(protocolSketch, { seed: 31, numRuns: count })
-    .map((sketch) => protocolFromSketch(sketch)),
+  'any network, time and faults': (
+    await fc.sample(protocolSketch, { seed: 31, numRuns: count })
+  ).map((sketch) => protocolFromSketch(sketch)),
   'resent messages and a counter': resending.map(withCounter),
   'resent messages in queues': resending
     .filter((one) => {
@@ -134,10 +134,10 @@ describe('The search of the cheapest states', { timeout: 900_000 }, () => {
     },
   );
 
-  it('has the verdicts of the plain search on finite models, and a stopped search has no others', () => {
+  it('has the verdicts of the plain search on finite models, and a stopped search has no others', async () => {
     let comparedCount = 0;
     let earlyCount = 0;
-    for (const [at, protocol] of randomProtocols(7, 2 * count).entries()) {
+    for (const [at, protocol] of (await randomProtocols(7, 2 * count)).entries()) {
       const options = { keepGoing: true, search: 'breadth-first' } as const;
       const plain = checkSync(protocol, { ...options, statesMax: 500 });
       if (plain.ending !== 'complete') continue;

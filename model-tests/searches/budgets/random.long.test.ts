@@ -1,6 +1,6 @@
 /** Compares checks with budgets against a naive search that counts the steps itself, on random protocols. */
 import { checkSync, modelOf, type Budgets, type Protocol, type Trace } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CheckRun } from '../../../src/check/check-run.ts';
 import { judges } from '../../../src/engine/refinement.ts';
@@ -31,13 +31,13 @@ import { comparedMs, drawZoneSketch, zoneProtocol } from '../zones/random-protoc
 const count = process.env.FAULTLINE_COMPARE === 'all' ? 250 : 25;
 const statesMax = 1500;
 
-const sketched = fc
-  .sample(protocolSketch, { seed: 40, numRuns: count })
-  .map((sketch) => protocolFromSketch(sketch));
-const symmetric = fc
-  .sample(protocolSketch, { seed: 43, numRuns: 3 * count })
-  .map(symmetricFromSketch);
-const withLiveness = randomProtocols(41, count);
+const sketched = (await fc.sample(protocolSketch, { seed: 40, numRuns: count })).map((sketch) =>
+  protocolFromSketch(sketch),
+);
+const symmetric = (await fc.sample(protocolSketch, { seed: 43, numRuns: 3 * count })).map(
+  symmetricFromSketch,
+);
+const withLiveness = await randomProtocols(41, count);
 
 /** A budget for each stimulus of a protocol, and for the timer "10" if a role has it. */
 function budgetsOf(protocol: Protocol, max: number): Budgets {
@@ -123,9 +123,9 @@ describe('A check with budgets', { timeout: 900_000 }, () => {
     expect(cutCount).toBeGreaterThan(count / 4);
   });
 
-  it('has exactly the violations that the protocol has within them, under any fairness', () => {
+  it('has exactly the violations that the protocol has within them, under any fairness', async () => {
     let violationCount = 0;
-    for (const [at, protocol] of randomProtocols(42, 3 * count).entries()) {
+    for (const [at, protocol] of (await randomProtocols(42, 3 * count)).entries()) {
       const free = plainCheck(protocol, statesMax);
       const max = at % 3;
       const budgets = budgetsOf(protocol, max);

@@ -1,6 +1,6 @@
 import { check, checkSync, defineProtocol, role, SpecError, type Protocol } from '#faultline';
 import { checkTogether } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, setup } from 'xstate';
 import { depthWithin } from '../../compared-with/naive-checker/comparison.ts';
@@ -55,7 +55,7 @@ describe('Three processes', () => {
   it('find the same as one in random protocols, whichever of them are killed', async () => {
     const killAfter = fc.array(fc.integer({ min: 1, max: 40 }), { maxLength: 3 });
     await fc.assert(
-      fc.asyncProperty(protocolSketch, fc.nat(), killAfter, async (sketch, seed, kills) => {
+      fc.property(protocolSketch, fc.nat(), killAfter, async (sketch, seed, kills) => {
         const protocol = protocolFromSketch(sketch);
         const options = { depthMax: depthWithin(protocol, 100), keepGoing: true };
         const alone = comparable(checkSync(protocol, options));

@@ -1,5 +1,5 @@
 import { checkSync, type CheckResult } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { depthWithin } from '../../compared-with/naive-checker/comparison.ts';
 import { protocolFromSketch } from '../../compared-with/naive-checker/protocol-from-sketch.ts';
@@ -26,7 +26,7 @@ describe('Three processes', () => {
   it('find the same as one in 40 random protocols, whichever of them are killed', async () => {
     const killAfter = fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(protocolSketch, fc.nat(), killAfter, async (sketch, seed, kills) => {
+      fc.property(protocolSketch, fc.nat(), killAfter, async (sketch, seed, kills) => {
         const protocol = protocolFromSketch(sketch);
         const options = { depthMax: depthWithin(protocol, 150), keepGoing: true };
         const single = checkSync(protocol, options);

@@ -1,5 +1,5 @@
 import { propertiesFor, strong, weak, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   protocolFromSketch,
   withServer,
@@ -35,8 +35,8 @@ const constraints = {
 };
 
 /** Random protocols that suit the covering search, with any faults and a property of each kind. Many of them resend. */
-export function randomProtocols(seed: number, count: number): readonly Protocol[] {
-  return fc.sample(cases, { seed, numRuns: count }).map((drawn) => {
+export async function randomProtocols(seed: number, count: number): Promise<readonly Protocol[]> {
+  return (await fc.sample(cases, { seed, numRuns: count })).map((drawn) => {
     const plain = protocolFromSketch(suitable(drawn));
     type Predicate = { readonly holds: (view: SketchView) => boolean };
     const { invariant, reachable } = plain.properties as unknown as Record<string, Predicate>;

@@ -28,7 +28,7 @@ import type { Search } from '../../../src/check/result.ts';
 // FAULTLINE_COMPARE=all compares ten times as many protocols, which takes some minutes.
 const count = process.env.FAULTLINE_COMPARE === 'all' ? 1500 : 150;
 const statesMax = 1500;
-const protocols = randomProtocols(20_261_229, count);
+const protocols = await randomProtocols(20_261_229, count);
 
 /** The local states that are reachable together, with the monitors and the partition. */
 function localStates(system: System, slots: Int32Array): string {

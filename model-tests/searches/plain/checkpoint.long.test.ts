@@ -1,6 +1,6 @@
 import { CheckRun, checkSync, modelOf } from '#faultline';
 import type { Checkpoint, CheckOptions, CheckSnapshot, Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pingPong } from '../../../specs/ping-pong/spec.ts';
 import { raft } from '../../../specs/raft/spec.ts';
@@ -88,8 +88,8 @@ describe('A check that continues from checkpoints', () => {
     );
   });
 
-  it('finds the same in random protocols', () => {
-    fc.assert(
+  it('finds the same in random protocols', async () => {
+    await fc.assert(
       fc.property(protocolSketch, fc.integer({ min: 30, max: 200 }), (sketch, part) => {
         const protocol = protocolFromSketch(sketch);
         const options = { keepGoing: true, search: 'breadth-first', statesMax: 500 } as const;

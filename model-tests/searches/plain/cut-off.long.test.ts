@@ -1,6 +1,6 @@
 import { checkSync, defineProtocol, role, strong, type Protocol } from '#faultline';
 import { expectHolds } from 'faultline/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { checkJson } from '../../../src/api/reports.ts';
@@ -206,7 +206,7 @@ function found(graph: Graph) {
 }
 
 describe('The waiting behaviors that are cut off', () => {
-  it('are those of the definition in random graphs', () => {
+  it('are those of the definition in random graphs', async () => {
     const outcomes = new Set<string>();
     const property = fc.property(graphs(12), (graph) => {
       const result = found(graph);
@@ -214,7 +214,7 @@ describe('The waiting behaviors that are cut off', () => {
       expect(result).toEqual(naively(graph));
       outcomes.add(`${result.isCutOff} ${result.steps !== undefined}`);
     });
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
     expect(outcomes).toContain('true true');
     expect(outcomes).toContain('false false');
   });

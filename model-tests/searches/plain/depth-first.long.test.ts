@@ -1,5 +1,5 @@
 import { checkSync, type CheckOptions, type CheckResult, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommitAbstract } from '../../../specs/two-phase-commit-abstract/spec.ts';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
@@ -36,8 +36,8 @@ describe('A check that stores no parents', () => {
     expectSame(protocol, options);
   });
 
-  it('has the same results for random protocols', () => {
-    fc.assert(
+  it('has the same results for random protocols', async () => {
+    await fc.assert(
       fc.property(protocolSketch, (sketch) => {
         expectSame(protocolFromSketch(sketch), {
           keepGoing: true,

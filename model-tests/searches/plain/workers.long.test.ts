@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { CheckRun, checkSync, defineProtocol, modelOf, role, searchWorkers } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { microservices } from '../../../specs/microservices/spec.ts';
@@ -143,8 +143,8 @@ describe('A check with several threads', () => {
     expect(helped).toEqual(alone);
   });
 
-  it('finds the same in random protocols', () => {
-    fc.assert(
+  it('finds the same in random protocols', async () => {
+    await fc.assert(
       fc.property(protocolSketch, (sketch) => {
         const protocol = protocolFromSketch(sketch);
         const options = { keepGoing: true, search: 'breadth-first', statesMax: 2_000 } as const;

@@ -1,7 +1,7 @@
 import { checkSync, FaultlineError, modelOf, shortenTrace } from '#faultline';
 import { Reference } from '#faultline/internal';
 import type { ActionsTaken, Trace } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { isViolation, kinds } from '../../compared-with/naive-checker/naive-lassos.ts';
@@ -13,10 +13,10 @@ type Actions = readonly Trace['steps'][number]['action'][];
 const mutations = Object.entries(twoPhaseCommit.mutations);
 
 describe('A trace with unnecessary steps', () => {
-  it.each(mutations)('is shortened to the minimum: %s', (mutation, { violates, steps }) => {
+  it.each(mutations)('is shortened to the minimum: %s', async (mutation, { violates, steps }) => {
     const shortest = counterexampleOf(twoPhaseCommit, mutation).trace;
     const choices = fc.array(fc.tuple(fc.nat(20), fc.nat(20)), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(choices, (pads) => {
         const actions = padded(shortest, pads);
         const trace = { ...shortest, steps: actions.map((action) => ({ action })) };
@@ -49,9 +49,9 @@ describe('A trace with a cycle', () => {
     return { ...rest, steps: all, cycle: { start: start + before.length, fairBecause: [] } };
   }
 
-  it('is shortened to the same length after rounds are added, and stays genuine and fair', () => {
+  it('is shortened to the same length after rounds are added, and stays genuine and fair', async () => {
     let cycles = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(walker, fc.nat({ max: 3 }), (sketch, rounds) => {
         const { properties } = checkSync(protocolOfWalker(sketch), { keepGoing: true });
         for (const kind of kinds) {

@@ -1,6 +1,6 @@
 import { checkSync, replayTrace, traceFromJson, traceToJson, walkSync } from '#faultline';
 import type { Protocol, Trace, WalkResult } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { isViolation, kinds } from '../../compared-with/naive-checker/naive-lassos.ts';
@@ -57,7 +57,7 @@ describe('Random walks through random protocols', () => {
     let found = 0;
     let shortened = 0;
     await fc.assert(
-      fc.asyncProperty(protocolSketch, fc.nat(), async (sketch, seed) => {
+      fc.property(protocolSketch, fc.nat(), async (sketch, seed) => {
         const protocol = protocolFromSketch(sketch);
         const choices = { seed, walks: 20, depth: 20, keepGoing: true };
         const long = walkSync(protocol, { ...choices, shorten: false });
@@ -80,9 +80,9 @@ describe('Random walks through random protocols', () => {
     expect([found > 20, shortened > 5]).toEqual([true, true]);
   });
 
-  it('find violated liveness properties, with genuine cycles', () => {
+  it('find violated liveness properties, with genuine cycles', async () => {
     const seen = { violated: 0, missed: 0, holds: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(walker, (sketch) => {
         const protocol = protocolOfWalker(sketch);
         const checked = checkSync(protocol, { keepGoing: true });

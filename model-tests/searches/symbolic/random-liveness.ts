@@ -8,7 +8,7 @@ import {
   type Protocol,
 } from '#faultline';
 import { ltlText, type LtlFormula, type TemporalFormula } from '#faultline/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fairnessByProcess } from '../../../src/engine/verdict/fairness.ts';
 import { atomsOf } from '../../../src/protocol/ltl.ts';
 import { formulas } from '../../compared-with/spin/formulas.ts';
@@ -53,7 +53,7 @@ type Case = typeof cases extends fc.Arbitrary<infer Value> ? Value : never;
  * @returns The results of both for each protocol that is small enough.
  */
 export async function* livenessAtRandom(seed: number, count: number) {
-  for (const [index, drawn] of fc.sample(cases, { seed, numRuns: count }).entries()) {
+  for (const [index, drawn] of (await fc.sample(cases, { seed, numRuns: count })).entries()) {
     const protocol = protocolOf(drawn, index);
     const plain = checkSync(protocol, { search: 'breadth-first', statesMax, keepGoing: true });
     if (plain.ending !== 'complete') continue;

@@ -1,5 +1,5 @@
 import { checkSync, type Protocol } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   protocolFromSketch,
   type SketchView,
@@ -19,7 +19,9 @@ const statesMax = 600;
  * @returns The findings of both for each protocol that is small enough.
  */
 export async function* comparedAtRandom(seed: number, count: number) {
-  for (const [index, drawn] of fc.sample(protocolSketch, { seed, numRuns: count }).entries()) {
+  for (const [index, drawn] of (
+    await fc.sample(protocolSketch, { seed, numRuns: count })
+  ).entries()) {
     const sketch = smaller(drawn, index);
     const protocol = withCounting(protocolFromSketch(sketch), sketch, index);
     const plain = checkSync(protocol, { search: 'breadth-first', statesMax, keepGoing: true });

@@ -5,7 +5,7 @@ import {
   type Protocol,
   type SearchName,
 } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { droppableProtocols } from '../../compared-with/naive-checker/droppable-protocols.ts';
 import { everySpec } from '../../support/every-spec.ts';
@@ -36,9 +36,9 @@ describe('Searches that take turns agree with the plain search', () => {
     if (!isAll) expect(seen).toEqual({ finite: 7, endless: 4, 'too large': 1 });
   });
 
-  it('on random protocols', () => {
+  it('on random protocols', async () => {
     const seen = { fewerStates: 0, symbolic: 0, reduced: 0, deadlocks: 0, cycles: 0 };
-    const protocols = fc.sample(droppableProtocols, {
+    const protocols = await fc.sample(droppableProtocols, {
       seed: 20_261_260,
       numRuns: isAll ? 500 : 50,
     });

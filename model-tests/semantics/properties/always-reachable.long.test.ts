@@ -9,7 +9,7 @@ import {
   walkSync,
   type Protocol,
 } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { isTrapUnproven } from '../../../src/traces/files/passed-violation.ts';
@@ -166,9 +166,9 @@ describe('alwaysReachable', () => {
     expect(outcomeOf(protocol, { statesMax: 2 }).verdict).toBe('unknown');
   });
 
-  it('finds the nearest trap exactly if there is one, in random protocols', () => {
+  it('finds the nearest trap exactly if there is one, in random protocols', async () => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(lively, fc.nat({ max: 2 }), (sketch, shallower) => {
         const random = protocolFromSketch(sketch);
         const { p } = claimOf(random, []);

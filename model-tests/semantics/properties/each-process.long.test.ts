@@ -1,5 +1,5 @@
 import { checkSync, defineProtocol, modelOf, role, type ViewOf } from '#faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { compileStatePredicate } from '../../../src/engine/system/predicate.ts';
@@ -151,7 +151,7 @@ function conditionCode(depth: number): fc.Arbitrary<string> {
     .map(([left, operator, right]) => `(${left}) ${operator} (${right})`);
 }
 
-it('A compiled random property has its own result in every state, in any order', () => {
+it('A compiled random property has its own result in every state, in any order', async () => {
   const inputs = [0, 1, 2].flatMap((done) => [0, 1].map((failed) => ({ done, failed })));
   const protocol = defineProtocol({
     id: 'workers',
@@ -162,7 +162,7 @@ it('A compiled random property has its own result in every state, in any order',
   const states = [...initialStates(system)];
   const order = fc.shuffledSubarray(states, { minLength: states.length });
   let mixed = 0;
-  for (const [code, shuffled] of fc.sample(fc.tuple(conditionCode(0), order), {
+  for (const [code, shuffled] of await fc.sample(fc.tuple(conditionCode(0), order), {
     seed: 61,
     numRuns: 40,
   })) {

@@ -1,4 +1,4 @@
-// It needs no package and no server, and runs on each supported version of Node.
+// It needs no package and no server.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { pbkdf2, subtle } from 'node:crypto';

@@ -1,16 +1,10 @@
 #!/usr/bin/env bash
-# Installs what these tests need below node_modules/: the clients, other versions of Node, and the servers that Debian lacks.
+# Installs what these tests need below node_modules/: the clients, and the servers that Debian lacks.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
 npm ci --ignore-scripts --loglevel error
 CHECKPOINT_DISABLE=1 npx --no-install prisma generate
-
-# The package `node` of npm installs these, which hold its program.
-platform=$(node -p 'process.platform + "-" + process.arch')
-versions=()
-for major in 20 22 24 26; do versions+=("node$major@npm:node-$platform@$major"); done
-npm install --prefix node_modules/.nodes --no-save --no-bin-links --ignore-scripts --loglevel error "${versions[@]}"
 
 # fromConda FOLDER PACKAGE
 fromConda() {

@@ -163,9 +163,13 @@ const servers = {
 };
 
 /** Runs a file of tests, and prints its report in one piece. */
-async function runFile(node: string, file: string, title: string, variables = {}): Promise<void> {
+async function runFile(file: string, title: string, variables = {}): Promise<void> {
   const env = { ...process.env, ...variables, NO_COLOR: '1' };
-  const child = spawn(node, ['--test-reporter=spec', file], { cwd: here, env, timeout: 600_000 });
+  const child = spawn(process.execPath, ['--test-reporter=spec', file], {
+    cwd: here,
+    env,
+    timeout: 600_000,
+  });
   const output = Promise.all([child.stdout.toArray(), child.stderr.toArray()]);
   const [status] = (await once(child, 'close')) as [number | null];
   console.log(`\n${title}\n${Buffer.concat((await output).flat() as Buffer[]).toString()}`);
@@ -178,19 +182,14 @@ async function testServer([name, server]: [string, (typeof servers)[keyof typeof
   const variables = await server.start();
   if (variables === undefined)
     return console.log(`${name} isn't installed: its tests are left out.`);
-  for (const file of files) await runFile(process.execPath, file, `${file} (${name})`, variables);
+  for (const file of files) await runFile(file, `${file} (${name})`, variables);
 }
 
 /** The tests that need no server. */
-const timeoutsFile = 'timeouts.slow.test.js';
-const hooksFile = 'hooks.slow.test.js';
+const serverlessFiles = ['timeouts.slow.test.js', 'hooks.slow.test.js'];
 
 async function testHooks(): Promise<void> {
-  if (isWanted(timeoutsFile)) await runFile(process.execPath, timeoutsFile, timeoutsFile);
-  for (const major of isWanted(hooksFile) ? [20, 22, 24, 26] : []) {
-    const node = join(here, `node_modules/.nodes/node_modules/node${major}/bin/node`);
-    await runFile(node, hooksFile, `${hooksFile} on Node ${major}`);
-  }
+  for (const file of serverlessFiles.filter(isWanted)) await runFile(file, file);
 }
 
 const testFiles = readdirSync(here).filter((file) => file.endsWith('.test.js') && isWanted(file));
@@ -198,7 +197,7 @@ if (testFiles.length === 0) {
   console.error(`No file of tests has "${wanted}" in its path.`);
   process.exitCode = 1;
 }
-const listed = [timeoutsFile, hooksFile, ...Object.values(servers).flatMap((one) => one.files)];
+const listed = [...serverlessFiles, ...Object.values(servers).flatMap((one) => one.files)];
 for (const file of testFiles.filter((one) => !listed.includes(one))) {
   console.error(`${file} doesn't run. In run.ts, add it to the files of its server.`);
   process.exitCode = 1;

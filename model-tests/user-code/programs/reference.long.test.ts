@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { offerKinds } from '../../../src/searches/walks/live-strategies.ts';
 import { Reference } from '../../../src/engine/reference/reference.ts';
@@ -30,7 +30,7 @@ const comparable = (
 
 it('Live charts have the same steps and states as in the reference interpreter', async () => {
   let stepCount = 0;
-  const property = fc.asyncProperty(protocolSketch, fc.nat(), async (sketch, seed) => {
+  const property = fc.property(protocolSketch, fc.nat(), async (sketch, seed) => {
     const declared = modelOf(protocolFromSketch(sketch));
     fc.pre(declared.network.order !== 'set' && declared.network.ignored !== 'deferred');
     // The two count time and cut steps in different units.
@@ -78,7 +78,7 @@ it('Live charts have the same steps and states as in the reference interpreter',
   expect(stepCount).toBeGreaterThan(2000);
 });
 
-it('A formula is true of a lasso exactly if its definition says so', () => {
+it('A formula is true of a lasso exactly if its definition says so', async () => {
   const property = fc.property(formulas(), lassos, (formula, { letters, loopStart }) => {
     const states = letters.map((letter) =>
       [0, 1, 2].flatMap((bit) => ((letter >> bit) & 1 ? `p${bit}` : [])),
@@ -87,5 +87,5 @@ it('A formula is true of a lasso exactly if its definition says so', () => {
       isTrueOf(formula, { letters, loopStart }),
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 2000 });
+  await fc.assert(property, { seed: 1, numRuns: 2000 });
 });

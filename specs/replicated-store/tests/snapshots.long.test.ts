@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fullStartOf, type FullEntry } from '../../raft/extensions/state.ts';
 import { termAt } from '../../raft/state.ts';
@@ -64,9 +64,9 @@ const call = fc.record(
 );
 const moves = fc.array(fc.tuple(fc.nat(2), fc.nat(2), fc.nat(8)), { minLength: 40, maxLength: 80 });
 
-it('gives every server the data of a single store, however servers execute, compact and help each other', () => {
+it('gives every server the data of a single store, however servers execute, compact and help each other', async () => {
   let partsReceived = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(call, { minLength: 60, maxLength: 60 }), moves, (calls, steps) => {
       const entries = calls.map((one, at) =>
         entryOf(1, { client: `client${at % 3}`, number: at + 1, ...one }),

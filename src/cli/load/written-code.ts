@@ -57,7 +57,7 @@ export function writtenPlacesIn({ code, sourceMap }: Bundle, folder: string): Fi
     const isHere = /^(?:\/\*.*\*\/ )?(?:__name\d*\()?$/.test(start.slice(found.generatedColumn));
     if (found.generatedLine !== line || !isHere) return undefined;
     const source = payload.sourcesContent[payload.sources.indexOf(found.originalSource!)];
-    if (source === undefined) return undefined;
+    if (source === undefined || source === null) return undefined;
     const file = resolve(folder, unescape(found.originalSource!));
     return { file, source, line: found.originalLine! + 1, column: found.originalColumn! };
   };

@@ -13,10 +13,9 @@ const versions = { used: '', ofFiles: new Set<string>() };
  * Chooses the XState that runs the charts, before any module that needs it is loaded: the installed one, or Faultline's
  * own if that is too old.
  *
- * @throws FaultlineError `FL608` without XState 5, or without Node.
+ * @throws FaultlineError `FL608` without XState 5.
  */
 export async function chooseXState(version = xstateVersion(import.meta.url)): Promise<void> {
-  requireNode();
   if (version === undefined || Number.parseInt(version) !== oldest[0]) {
     throw new FaultlineError(
       'FL608',
@@ -32,17 +31,6 @@ export async function chooseXState(version = xstateVersion(import.meta.url)): Pr
   await import(own);
   // The processes that a command starts need it, too.
   if (!process.execArgv.includes(own)) process.execArgv.push('--import', own);
-}
-
-/** Bun and Deno lack the inspector, the module hooks and the stack traces with which Faultline loads a file and blocks its side effects. */
-function requireNode(): void {
-  const other = ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
-  if (other === undefined) return;
-  throw new FaultlineError(
-    'FL608',
-    `Faultline needs Node.js, but it was started with ${other}.`,
-    'install Node 20.19+, 22.13+ or 24+, and start the command with npx faultline.',
-  );
 }
 
 /** Says that the user's files were loaded with another XState than that of their project. Undefined if they weren't. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BreadthFirst, type Limits } from './breadth-first.ts';
 import type { Check, Finding } from './checks.ts';
@@ -206,10 +206,10 @@ describe('A deadlock', () => {
     expect(ways(run(toSame))).toEqual([[0, [0, 1, 2, 3]]]);
   });
 
-  it('matches a brute-force search in random graphs', () => {
+  it('matches a brute-force search in random graphs', async () => {
     const to = fc.nat({ max: 29 });
     const edges = fc.array(fc.array(to, { maxLength: 3 }), { minLength: 30, maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(edges, (next) => {
         const search = run(among(next));
         const deadlocked = next.map((_, state) => isDeadlocked(next, state, roleOf));
@@ -415,8 +415,8 @@ describe('A search of random graphs', () => {
     ],
   });
 
-  it('finds the distances of the Floyd-Warshall algorithm', () => {
-    fc.assert(
+  it('finds the distances of the Floyd-Warshall algorithm', async () => {
+    await fc.assert(
       fc.property(graph, ({ starts, edges, wanted }) => {
         const search = run(askedOf({ starts, edges, wanted, outside: undefined }));
         const distances = floydWarshall(edges);
@@ -437,8 +437,8 @@ describe('A search of random graphs', () => {
     );
   });
 
-  it('gives the same result in slices, in tiny segments, and when states outgrow their words', () => {
-    fc.assert(
+  it('gives the same result in slices, in tiny segments, and when states outgrow their words', async () => {
+    await fc.assert(
       fc.property(graph, fc.integer({ min: 1, max: 9 }), (sketch, slice) => {
         const asked = askedOf(sketch);
         const usual = outcome(run(asked));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { absent, PairMap } from './pair-map.ts';
 
@@ -9,8 +9,8 @@ const pair = fc.record({
 });
 
 describe('A map of pairs', () => {
-  it('behaves like a Map', () => {
-    fc.assert(
+  it('behaves like a Map', async () => {
+    await fc.assert(
       fc.property(fc.array(pair, { maxLength: 60 }), fc.array(pair), (present, others) => {
         const table = new PairMap();
         const map = new Map<string, number>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mixed, numberAt, numberLayout, NumberSystem } from './number-system.fixture.ts';
 import { StateStore } from './state-store.ts';
@@ -143,9 +143,9 @@ describe('The table', () => {
     },
   );
 
-  it('adds a batch like its states one by one', () => {
+  it('adds a batch like its states one by one', async () => {
     const batches = fc.array(fc.array(fc.nat({ max: 300 }), { maxLength: 120 }));
-    fc.assert(
+    await fc.assert(
       fc.property(batches, fc.constantFrom(...Object.values(hashes)), (all, hash) => {
         const whole = storeOf(4, hash);
         const single = storeOf(4, hash);

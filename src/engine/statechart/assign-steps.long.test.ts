@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as newest from 'xstate';
 import * as oldest from 'xstate-oldest';
@@ -76,12 +76,12 @@ describe.each([
   ['oldest', oldest as unknown as XState],
   ['newest', newest],
 ])('Steps that only assign, with the %s version of XState', (_, version) => {
-  it('have the results of `transition`', () => {
+  it('have the results of `transition`', async () => {
     const event = fc.record(
       { type: fc.constantFrom('go', 'back', 'other'), by: fc.nat(3) },
       { noNullPrototype: true },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sketch, fc.array(event, { minLength: 6, maxLength: 12 }), (drawn, events) => {
         const chart = chartOf(version, drawn);
         const { once } = stepperOf(chart);

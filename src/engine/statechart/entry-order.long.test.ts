@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine, emit, stateIn, type AnyStateMachine } from 'xstate';
 import { ignoresEntryOrder } from './entry-order.ts';
@@ -88,10 +88,10 @@ const transition: fc.Arbitrary<RandomTransition> = fc.record({
 });
 
 describe('ignoresEntryOrder', () => {
-  it('is true only for charts that react in the same way, whatever the order', () => {
+  it('is true only for charts that react in the same way, whatever the order', async () => {
     let ignoring = 0;
     let sensitive = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(transition, { maxLength: 5 }),
         fc.boolean(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import * as newest from 'xstate';
 import * as oldest from 'xstate-oldest';
@@ -122,10 +122,10 @@ describe.each([
   ['oldest', oldest as unknown as XState],
   ['newest', newest],
 ])('Replayed steps, with the %s version of XState', (_, version) => {
-  it('have the states, the context and the emissions of `transition`', () => {
+  it('have the states, the context and the emissions of `transition`', async () => {
     const replay = vi.spyOn(Microsteps.prototype, 'replay');
     const types = fc.array(fc.constantFrom('x', 'y', 'z'), { minLength: 100, maxLength: 100 });
-    fc.assert(
+    await fc.assert(
       fc.property(sketch, types, (drawn, events) => {
         const chart = chartOf(version, drawn);
         const { once } = stepperOf(chart);

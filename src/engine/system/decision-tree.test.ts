@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecisionTree, type Examine } from './decision-tree.ts';
 import { Layout } from './slot-tables.ts';
@@ -28,9 +28,9 @@ function packed(layout: Layout, slots: readonly number[]): Int32Array {
 const many = 6_000;
 
 describe('A decision tree', () => {
-  it("returns the predicate's result, walked or stored, in any layout", () => {
+  it("returns the predicate's result, walked or stored, in any layout", async () => {
     const state = fc.array(fc.nat({ max: 60 }), { minLength: 3, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         state,
         state,

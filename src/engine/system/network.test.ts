@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { SentMessage } from '../statechart/local-state.ts';
 import { Merging } from './forms/merging.ts';
@@ -70,8 +70,8 @@ function filled(inboxes: Inboxes, messages: readonly number[]): number {
 }
 
 describe('Inboxes', () => {
-  it('form a multiset: order is irrelevant, counts matter', () => {
-    fc.assert(
+  it('form a multiset: order is irrelevant, counts matter', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 12 }), { maxLength: 8 }), (messages) => {
         const inboxes = new Inboxes(false, untimed);
         const sorted = [...messages].sort((left, right) => left - right);
@@ -157,9 +157,9 @@ describe('Channel', () => {
     expect(channel.without(channel.doubled(queue, 1), 1)).toBe(queue);
   });
 
-  it('is a list consumed from its head', () => {
+  it('is a list consumed from its head', async () => {
     const commands = fc.array(fc.option(fc.nat({ max: 3 }), { nil: 'pop' as const }));
-    fc.assert(
+    await fc.assert(
       fc.property(commands, (steps) => {
         const channel = new Channel(new MessageTable([]));
         let queue = 0;

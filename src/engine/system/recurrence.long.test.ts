@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { BreadthFirst } from '../explore/breadth-first.ts';
@@ -112,9 +112,9 @@ function compared(sketch: Sketch) {
 }
 
 describe('recurrenceIn', () => {
-  it('excludes no step that is on a cycle', () => {
+  it('excludes no step that is on a cycle', async () => {
     let excluded = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(sketches, (sketch) => {
         const seen = compared(sketch);
         expect(seen.missed).toBe(0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Arena, disabled, Interner, Layout, SlotTables, unknown } from './slot-tables.ts';
 
@@ -27,7 +27,7 @@ describe('SlotTables', () => {
     ]);
   });
 
-  it('evaluates an operator once per value, and keeps the results as tables grow', () => {
+  it('evaluates an operator once per value, and keeps the results as tables grow', async () => {
     const tables = new SlotTables();
     const slots = [tables.addSlot(false), tables.addSlot(true)];
     const asked: string[] = [];
@@ -47,9 +47,9 @@ describe('SlotTables', () => {
       slot: fc.nat({ max: 1 }),
       which: fc.nat(),
     });
-    for (const [at, { value, slot, which }] of fc
-      .sample(command, { seed: 1, numRuns: 4_000 })
-      .entries()) {
+    for (const [at, { value, slot, which }] of (
+      await fc.sample(command, { seed: 1, numRuns: 4_000 })
+    ).entries()) {
       if (at % 20 === 0) makeOperator(slots[slot] as number);
       // The range of values grows with each command.
       const given = value % (1 + Math.floor(at / 10));
@@ -160,14 +160,14 @@ describe('SlotTables', () => {
 const bits = fc.array(fc.integer({ min: 1, max: 31 }), { minLength: 1, maxLength: 12 });
 
 describe('Layout', () => {
-  it('unpacks the slots that were packed, at any offset', () => {
+  it('unpacks the slots that were packed, at any offset', async () => {
     const slots = bits.chain((needed) =>
       fc.tuple(
         fc.constant(needed),
         fc.tuple(...needed.map((need) => fc.nat({ max: 2 ** need - 1 }))),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(slots, fc.nat({ max: 3 }), ([needed, values], offset) => {
         const layout = new Layout(needed);
         const words = new Int32Array(offset + layout.wordCount).fill(-1);
@@ -183,8 +183,8 @@ describe('Layout', () => {
     );
   });
 
-  it('keeps slots from overlapping each other or the occupied bit', () => {
-    fc.assert(
+  it('keeps slots from overlapping each other or the occupied bit', async () => {
+    await fc.assert(
       fc.property(bits, (needed) => {
         const layout = new Layout(needed);
         const used = Array.from({ length: layout.wordCount }, (_, word) =>
@@ -313,8 +313,8 @@ describe('Interner', () => {
     expect([interner.find('c'), interner.find('d'), interner.count]).toEqual([2, -1, 3]);
   });
 
-  it('behaves the same with two keys per Map as with one Map', () => {
-    fc.assert(
+  it('behaves the same with two keys per Map as with one Map', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 30 })), (keys) => {
         const few = new Interner<number, number>(2);
         const many = new Interner<number, number>();

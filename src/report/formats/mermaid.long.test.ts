@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mermaidSequence } from '../../api/reports.ts';
 import { messageAction, paymentTrace, sampleTrace, stimulus } from '../samples.fixture.ts';
@@ -92,8 +92,8 @@ describe('mermaidSequence', () => {
     expect(diagramOf(text)[3]).toBe(`  Note over a: 1 ${escaped}`);
   });
 
-  it('has nothing but harmless characters, entities and its own line breaks in any text', () => {
-    fc.assert(
+  it('has nothing but harmless characters, entities and its own line breaks in any text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 40 }), (text) => {
         const lines = diagramOf(text);
         expect(lines).toHaveLength(5);

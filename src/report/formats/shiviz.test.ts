@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Network } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
@@ -193,8 +193,8 @@ function sameMessage(one: Envelope, two: Envelope): boolean {
 }
 
 describe.each(['unordered', 'fifo', 'set'] as const)('in a network that is %s', (order) => {
-  it('finds the step that sent each delivered message', () => {
-    fc.assert(
+  it('finds the step that sent each delivered message', async () => {
+    await fc.assert(
       fc.property(choices, (chosen) => {
         const { trace, arrivals } = runOf(order, chosen);
         expect(causalEvents(trace).map(({ sentBy }) => sentBy)).toEqual(arrivals);
@@ -202,8 +202,8 @@ describe.each(['unordered', 'fifo', 'set'] as const)('in a network that is %s', 
     );
   });
 
-  it('orders two events by their clocks exactly if one happened before the other', () => {
-    fc.assert(
+  it('orders two events by their clocks exactly if one happened before the other', async () => {
+    await fc.assert(
       fc.property(choices, (chosen) => {
         const { trace, arrivals } = runOf(order, chosen);
         const processes = [

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Model } from '../../protocol/model.ts';
 import type { FaultLevels } from '../../check/fault-levels.ts';
@@ -190,13 +190,13 @@ describe('checkText', () => {
     ]);
   });
 
-  it('keeps every line within the columns, whatever the texts are', () => {
+  it('keeps every line within the columns, whatever the texts are', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'ab é投\n'), maxLength: 90 });
     const verdict = fc.constantFrom('holds', 'violated', 'unknown' as const);
     const property = fc
       .record({ name: text, says: text, verdict })
       .map((differences) => sampleProperty({ ...differences, trace }));
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.array(property), fc.integer({ min: 40, max: 100 }), (...drawn) => {
         const [title, properties, columns] = drawn;
         const model = { ...sampleModel, protocol: { ...sampleProtocol, title } };

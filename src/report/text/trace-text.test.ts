@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Network } from '../../protocol/faults.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
@@ -140,9 +140,9 @@ describe('any trace', () => {
     }),
   );
 
-  it('fits the columns, and contains no terminal control characters', () => {
+  it('fits the columns, and contains no terminal control characters', async () => {
     const property = { ...safe, says: 'nothing bad happens\never' };
-    fc.assert(
+    await fc.assert(
       fc.property(traces, fc.integer({ min: 40, max: 120 }), fc.boolean(), (trace, ...how) => {
         const [columns, unicode] = how;
         const lines = traceText(trace, { ...options, columns, unicode, property }).split('\n');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Diagrams, DiagramsFull, none, unit } from './diagrams.ts';
 
@@ -18,9 +18,9 @@ function everything(diagrams: Diagrams, length: number, count: number): number {
 }
 
 describe('Diagrams', () => {
-  it('computes like sets, with a tiny cache and after collecting garbage', () => {
+  it('computes like sets, with a tiny cache and after collecting garbage', async () => {
     const diagrams = new Diagrams({ bytesMax: Infinity, cachedMax: 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(tuples, tuples, (left, right) => {
         const one = setOf(diagrams, left);
         const other = setOf(diagrams, right);

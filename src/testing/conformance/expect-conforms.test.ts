@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, TestRunner, vi } from 'vitest';
 import { assign, setup, type EventObject } from 'xstate';
 import {
@@ -496,9 +496,9 @@ describe('coverSteps', () => {
     expect(coverSteps([], 0, 10)).toEqual([]);
   });
 
-  it('covers every reachable transition, on contiguous paths', () => {
+  it('covers every reachable transition, on contiguous paths', async () => {
     const place = fc.nat(6);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.record({ from: place, to: place })), fc.nat(8), (arrows, longest) => {
         const paths = coverSteps(arrows, 0, longest);
         for (const path of paths) {

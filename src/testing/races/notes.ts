@@ -256,7 +256,7 @@ export function killedTheWrongTask(task: string): Error {
 /** This version of Node can't be hooked. */
 export function unsupportedNode(missing: readonly string[]): Error {
   return new SetupError(
-    `expectEveryInterleaving needs internals that Node ${process.versions.node} lacks: ${missing.join(', ')}.\n  Fix: run the test with Node 20, 22, 24 or 26.`,
+    `expectEveryInterleaving needs internals that Node ${process.versions.node} lacks: ${missing.join(', ')}.\n  Fix: run the test with Node 26.`,
   );
 }
 

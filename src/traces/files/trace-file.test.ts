@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { itfValue, plainValue, specialValue } from './trace-file.ts';
 
@@ -21,7 +21,7 @@ describe('itfValue', () => {
     expect(itfValue(plain)).toEqual(itf);
   });
 
-  it('round-trips plain data', () => {
+  it('round-trips plain data', async () => {
     const key = fc.oneof(fc.string(), fc.constantFrom('tag', '#map', '#bigint', 'value'));
     const { plain } = fc.letrec<{ plain: unknown }>((tie) => ({
       plain: fc.oneof(
@@ -38,7 +38,7 @@ describe('itfValue', () => {
         ),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(plain, (value) => {
         const text = JSON.stringify(itfValue(value));
         expect(plainValue(JSON.parse(text) as ReturnType<typeof itfValue>)).toEqual(value);

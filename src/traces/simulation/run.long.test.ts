@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { defineProtocol } from '../../protocol/protocol.ts';
@@ -90,8 +90,8 @@ const childrenOf = ({ nodes }: Run, id: number) => nodes.filter(({ before }) => 
 const numbers = fc.array(fc.nat(1000), { maxLength: 25 });
 
 describe('a session', () => {
-  it('keeps every step', () => {
-    fc.assert(
+  it('keeps every step', async () => {
+    await fc.assert(
       fc.property(numbers, fc.nat(1000), (random, then) => {
         const { session } = playedAt(random);
         const enabled = selectedNode(session).enabled;
@@ -106,8 +106,8 @@ describe('a session', () => {
     );
   });
 
-  it('takes several steps like single ones', () => {
-    fc.assert(
+  it('takes several steps like single ones', async () => {
+    await fc.assert(
       fc.property(numbers, fc.nat(1000), (random, from) => {
         const { session } = playedAt(random);
         const steps = branchOf(session).flatMap(({ choice, before }) =>
@@ -121,8 +121,8 @@ describe('a session', () => {
     );
   });
 
-  it('is a tree of steps that lead from each state to the next', () => {
-    fc.assert(
+  it('is a tree of steps that lead from each state to the next', async () => {
+    await fc.assert(
       fc.property(numbers, (random) => {
         const { session } = playedAt(random);
         for (const { before, choice, taken, depth } of session.nodes.slice(1)) {
@@ -153,8 +153,8 @@ describe('a session', () => {
 });
 
 describe('a link', () => {
-  it('leads to the same steps and the same selected state', () => {
-    fc.assert(
+  it('leads to the same steps and the same selected state', async () => {
+    await fc.assert(
       fc.property(numbers, fc.nat(30), (random, step) => {
         const play = playedAt(random);
         const shown = { ...play, session: selectStep(play.session, step) };
@@ -223,8 +223,8 @@ describe('a link', () => {
     expect(settings).toEqual(settingsFor('tellers', 'tiny'));
   });
 
-  it('ignores malformed addresses', () => {
-    fc.assert(
+  it('ignores malformed addresses', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.string({ unit: 'binary' })), (garbage) => {
         linkIn(garbage);
         expect(() => opened(`#tellers/tiny?t=${garbage}`)).not.toThrow();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { modelOf } from '../../protocol/model.ts';
@@ -107,8 +107,8 @@ describe('A simulation', () => {
     }).toThrow('[FL505] There is no such action "stimulus knock at door" here.');
   });
 
-  it('takes only steps that XState takes, and can undo them', () => {
-    fc.assert(
+  it('takes only steps that XState takes, and can undo them', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat()), fc.nat({ max: 1 }), fc.nat(30), (picks, initial, back) => {
         const simulation = begun();
         simulation.begin(initial);

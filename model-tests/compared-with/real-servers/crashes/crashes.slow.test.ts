@@ -1,6 +1,6 @@
 /** Real servers and their client libraries judge what the ready-made roles do in a crash of either side. */
 import { modelOf } from 'faultline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { withEarlierServers } from '../../../../src/traces/files/earlier-servers.ts';
@@ -20,7 +20,7 @@ import {
 const seed = Number(process.env.CRASH_SEED ?? 20_270_105);
 const numRuns = Number(process.env.CRASH_SCRIPTS ?? 6);
 
-function scriptsFor({ operations }: RunningSubject): readonly (readonly ScriptStep[])[] {
+function scriptsFor({ operations }: RunningSubject): Promise<readonly (readonly ScriptStep[])[]> {
   const client = fc.constantFrom(...clients);
   const call = fc.tuple(client, fc.constantFrom(...operations));
   const calls = fc.array(call, { maxLength: 3 });
@@ -67,7 +67,7 @@ describe.each([
 
   it('has only histories that are runs of the model', async ({ skip }) => {
     skip(!isThere, 'the server is not installed');
-    for (const script of scriptsFor(subject)) {
+    for (const script of await scriptsFor(subject)) {
       const history = await historyOf(subject, script);
       const count = explainedCount(protocolFor(subject.role, history), history, subject.shown);
       const about = [script, ...history.slice(0, count + 1)].map((one) => JSON.stringify(one));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   countCrossings,
@@ -65,9 +65,9 @@ describe('orderLayers', () => {
     expect(countCrossings(orderLayers(graph), neighbors)).toBe(0);
   });
 
-  it('never has more crossings than the order in which the states were found', () => {
+  it('never has more crossings than the order in which the states were found', async () => {
     const edge = fc.tuple(fc.nat(3), fc.integer({ min: 4, max: 8 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(edge, { maxLength: 20 }), (edges) => {
         const all = [...edges, ...[4, 5, 6, 7, 8].map((to) => [0, to] as const)];
         const graph = graphOf(4, 9, all);
