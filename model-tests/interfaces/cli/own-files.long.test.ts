@@ -138,15 +138,18 @@ it('docs keeps an edited page, and says how to go on', async () => {
   expect((await project.run('docs', 'src')).code).toBe(0);
 });
 
+/** Other tests skip this module, which checks the runtime and updates the build. */
+const main = program[1].replace(/start\.js$/, 'main.js');
+
 it('says that it needs a later version of Node', async () => {
   const asOlder =
     "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'24.1.0'})";
-  const { code, stderr } = await run([program[0], '--import', asOlder, program[1], 'list']);
+  const { code, stderr } = await run([program[0], '--import', asOlder, main, 'list']);
   expect([code, oneLine(stderr)]).toEqual([2, expect.stringMatching(/FL608.* with Node 24\.1\.0/)]);
 });
 
 it('says that it needs Node.js in another runtime', async () => {
   const asDeno = "data:text/javascript,process.versions.deno='2.0.0'";
-  const { code, stderr } = await run([program[0], '--import', asDeno, program[1], 'list']);
+  const { code, stderr } = await run([program[0], '--import', asDeno, main, 'list']);
   expect([code, stderr]).toEqual([2, expect.stringContaining('[FL608] Faultline needs Node.js')]);
 });
