@@ -40,7 +40,7 @@ export const errorCodes = {
   FL212: 'A chart starts a timer with an invalid delay, or starts a timer that is already running.',
   FL213: "A timer's delay isn't a whole number of ticks.",
   FL214:
-    'A chart depends on something outside the protocol: a variable that processes share, or `sessionId`.',
+    'A chart depends on something outside the protocol: a variable that processes share, `sessionStorage`, or `sessionId`.',
   FL215: 'A guard is asynchronous.',
   FL216:
     "A chart reads an actor's result or an event's field, but the spec declares no value for it.",
@@ -93,7 +93,8 @@ export const errorCodes = {
   FL606: "The lab couldn't be served.",
   FL607:
     'A spec file exited the Node process, never finished loading, or left a promise rejection unhandled.',
-  FL608: "The installed version of XState isn't supported, or the runtime isn't Node.js.",
+  FL608:
+    "The installed version of XState isn't supported, or the runtime isn't Node.js 26 or later.",
   FL701: "The process that you asked to run doesn't exist, or it has durable data but no storage.",
   FL702: "The stored data of a process can't be read.",
   FL703:

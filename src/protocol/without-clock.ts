@@ -130,9 +130,10 @@ export interface Use {
    * `clock`: the time, a timer, randomness or the network; `session`: the id that XState gives an
    * actor; `exit`: the end of the program; `promise`: an asynchronous guard; `listener`: a method of an actor with
    * which a chart would leave its steps; `actor`: any other use of an actor, which the step may need; `missing`: a
-   * value that could not be loaded.
+   * value that could not be loaded; `storage`: `localStorage` or `sessionStorage`.
    */
-  readonly kind: 'clock' | 'session' | 'exit' | 'promise' | 'listener' | 'actor' | 'missing';
+  readonly kind:
+    'clock' | 'session' | 'exit' | 'promise' | 'listener' | 'actor' | 'missing' | 'storage';
   /** The use as the author wrote it: `Date.now()`. */
   readonly name: string;
 }
@@ -155,42 +156,52 @@ export function noteFixedSource(name: string): void {
 
 type Globals = Readonly<Record<string, unknown>>;
 
-/** The globals that {@link standInForGlobals} has defined: their values, and their getters by name. */
-let standIns: { readonly values: Globals; readonly getters: Map<string, unknown> } | undefined;
+/** The globals that {@link standInForGlobals} has defined: their values, and the functions that remove them. */
+let standIns: { readonly values: Globals; readonly removers: (() => void)[] } | undefined;
 
 /**
- * Defines missing globals for runs in which clocks stand still. Elsewhere, they read as undefined, so no other program
- * takes this one for a browser, for example.
+ * Defines missing globals for runs in which clocks stand still. Elsewhere, they read as before, so no other program
+ * takes this one for a browser, for example. Node's own `localStorage`, `sessionStorage` and `navigator` count as
+ * missing, because they differ from those of a browser.
  *
  * Defining them would take longer than a step. So they stay until the program next waits, or a run refuses the clocks.
  */
 export function standInForGlobals(values: Globals): void {
   if (standIns?.values === values) return;
   removeStandIns();
-  standIns = { values, getters: new Map() };
+  if (!areRareClocksWrapped) wrapRareClocks();
+  standIns = { values, removers: [] };
   void Promise.resolve().then(removeStandIns);
+  const hasPage = 'document' in globalThis;
   for (const [name, value] of Object.entries(values)) {
-    if (name in globalThis) continue;
-    const get = () => {
+    const own = Object.getOwnPropertyDescriptor(globalThis, name);
+    if (name in globalThis && (hasPage || own?.get === undefined)) continue;
+    const get = (): unknown => {
       noteFixedSource(name);
-      return clocksStandStill() ? value : undefined;
+      return clocksStandStill() ? value : own?.get?.call(globalThis);
     };
-    const set = (own: unknown) => {
+    const set = (assigned: unknown) => {
       const writable = { writable: true, configurable: true, enumerable: true };
-      Object.defineProperty(globalThis, name, { ...writable, value: own });
+      Object.defineProperty(globalThis, name, { ...writable, value: assigned });
     };
-    standIns.getters.set(name, get);
-    Object.defineProperty(globalThis, name, { configurable: true, get, set });
+    standIns.removers.push(replaceGlobal(name, { set, ...own, get }));
   }
 }
 
 function removeStandIns(): void {
-  for (const [name, get] of standIns?.getters ?? []) {
-    // The program may have defined its own global of this name in the meantime.
-    const isOurs = Object.getOwnPropertyDescriptor(globalThis, name)?.get === get;
-    if (isOurs) Reflect.deleteProperty(globalThis, name);
-  }
+  for (const remove of standIns?.removers ?? []) remove();
   standIns = undefined;
+}
+
+/** Defines a global with a getter. Returns a function that restores the old one, unless other code has replaced it since. */
+function replaceGlobal(name: string, property: PropertyDescriptor): () => void {
+  const old = Object.getOwnPropertyDescriptor(globalThis, name);
+  Reflect.defineProperty(globalThis, name, { ...property, configurable: true });
+  return () => {
+    if (Object.getOwnPropertyDescriptor(globalThis, name)?.get !== property.get) return;
+    if (old === undefined) Reflect.deleteProperty(globalThis, name);
+    else Object.defineProperty(globalThis, name, old);
+  };
 }
 
 /** The start of 2026. */
@@ -411,6 +422,7 @@ export async function keepingGlobals(work: () => Promise<void>): Promise<void> {
 interface Runtime {
   readonly process?: Partial<Record<'hrtime' | 'uptime', unknown>>;
   readonly Temporal?: { readonly Now?: Partial<Record<string, unknown>> };
+  readonly Storage?: (new () => object) & { readonly prototype: Record<string, unknown> };
   setTimeout?: () => unknown;
   setInterval?: () => unknown;
   setImmediate?: () => unknown;
@@ -447,7 +459,35 @@ function wrapRareClocks(): void {
   for (const key of now === undefined ? [] : Object.getOwnPropertyNames(now)) {
     refuseInSteps(now, key, refusal(`Temporal.Now.${key}()`));
   }
+  wrapStorages();
   areRareClocksWrapped = true;
+}
+
+/** Refuses `localStorage` and `sessionStorage` in steps, because their values would outlast a step and be in no state. */
+function wrapStorages(): void {
+  const { Storage } = globalThis as unknown as Runtime;
+  if (Storage === undefined) return;
+  // A module may have saved a storage in a variable.
+  for (const key of ['getItem', 'setItem', 'removeItem', 'clear', 'key']) {
+    refuseInSteps(Storage.prototype, key, refusal(`Storage.${key}()`, 'storage'));
+  }
+  for (const name of ['localStorage', 'sessionStorage']) {
+    const own = Object.getOwnPropertyDescriptor(globalThis, name);
+    if (own?.get === undefined) continue;
+    const refuse = refusal(name, 'storage');
+    const traps = {
+      get: refuse,
+      set: refuse,
+      has: refuse,
+      ownKeys: refuse,
+      deleteProperty: refuse,
+    };
+    const get = (): unknown => {
+      const storage: unknown = own.get!.call(globalThis);
+      return depth > 0 && storage instanceof Storage ? new Proxy({}, traps) : storage;
+    };
+    unwrapRareClocks.push(replaceGlobal(name, { ...own, get }));
+  }
 }
 
 const formatter = 'Intl.DateTimeFormat()';

@@ -166,7 +166,7 @@ function followVitest(): VitestWorker | undefined {
   onAssignment(worker, 'current', (task) => {
     if (task?.type === 'test' && task.result === undefined) followTimer(task);
     if (isConcurrent(task)) concurrentTask.enterWith(task);
-    // Before Node 24, an enabled storage slows down every promise.
+    // A test that isn't concurrent needs no label.
     else if (task?.type === 'test') concurrentTask.disable();
   });
   return worker;

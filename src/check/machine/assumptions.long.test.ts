@@ -95,6 +95,19 @@ describe('the program around a machine', () => {
     expect(check(machine)).toEqual({ states: 2, findings: [], assumed: [] });
   });
 
+  it("may be a browser's storage or navigator, although Node has its own", () => {
+    const browser = globalThis as unknown as { readonly navigator: { readonly onLine: boolean } };
+    const machine = setup({ types: { context: {} as { name: string | null } } }).createMachine({
+      context: () => {
+        if (!browser.navigator.onLine) throw new Error('offline');
+        sessionStorage.setItem('theme', 'dark');
+        return { name: localStorage.getItem('theme') };
+      },
+    });
+    expect(check(machine)).toMatchObject({ states: 1, findings: [] });
+    expect([sessionStorage.getItem('theme'), browser.navigator.onLine]).toEqual([null, undefined]);
+  });
+
   it('may be a browser', () => {
     const page = globalThis as unknown as {
       readonly window: { readonly localStorage: { getItem: (name: string) => string | null } };

@@ -51,6 +51,7 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     bundle: true,
     format: 'esm',
     platform: 'node',
+    // Later syntax, such as `using`, becomes plain calls, which the analyses of a chart's functions can follow.
     target: 'node20',
     // Otherwise esbuild adds "module", which Node doesn't know.
     conditions: ['node'],
@@ -230,7 +231,7 @@ const sharedPackages = (users: Set<string>): Plugin => ({
           : { path: url, external: true };
       },
     );
-    // What CommonJS requires becomes an import: only newer versions of Node can require an ES module.
+    // What CommonJS requires becomes an import, because the bundle is an ES module.
     bundling.onLoad({ filter: /./, namespace: 'shared' }, ({ path }) => ({
       contents: `export * from ${JSON.stringify(path)};`,
     }));

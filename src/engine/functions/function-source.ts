@@ -84,7 +84,7 @@ export function hasCode(
 /** False only if a function assigns to nothing, and calls none of the methods that change a list, a Set or a Map. */
 export function mayWrite(code: object): boolean {
   const writes =
-    /\+\+|--|(?<![=!])=(?![=>])|\b(?:push|pop|(?:un)?shift|splice|add|set|delete|clear)\b/;
+    /\+\+|--|(?<![=!])=(?![=>])|\b(?:push|pop|(?:un)?shift|splice|add|set|delete|clear|getOrInsert\w*)\b/;
   return writes.test(sourceText(code));
 }
 

@@ -111,6 +111,7 @@ export function onlyCountsIn(code: object, name: string): boolean {
 }
 
 const listWriters = ['push', 'pop', 'shift', 'unshift', 'splice'];
+const mapWriters = ['getOrInsert', 'getOrInsertComputed'];
 /** Pure functions have these names too, but their result is used. */
 const collectionWriters = ['add', 'set', 'delete', 'clear'];
 
@@ -128,7 +129,11 @@ function writeTo(parsed: ParsedFunction, place: SyntaxNode): SyntaxNode | undefi
       return parent.operator === 'delete' ? parent : undefined;
     case 'CallExpression': {
       if (place.type !== 'MemberExpression' || unwrap(parent.callee) !== place) return undefined;
-      const names = [...listWriters, ...(isDiscarded(parsed, parent) ? collectionWriters : [])];
+      const names = [
+        ...listWriters,
+        ...mapWriters,
+        ...(isDiscarded(parsed, parent) ? collectionWriters : []),
+      ];
       return isCallOf(parent, ...names) ? parent : undefined;
     }
     default:

@@ -25,7 +25,7 @@ export function findRandomAtLoad(sources: readonly string[]): readonly string[] 
   const parse = (source: string) =>
     parseSource(`async function () {${source.replace(/^#!/, '//')}\n}`);
   const suspects = sources.filter((source) =>
-    /[rR]andom|\bhrtime\b|\.now\b|new Date\b/.test(source),
+    /[rR]andom|\bhrtime\b|\.[nN]ow\b|new Date\b/.test(source),
   );
   const helpers = suspects.flatMap((source) => {
     const parsed = parse(source);
@@ -43,7 +43,7 @@ export function findRandomAtLoad(sources: readonly string[]): readonly string[] 
 }
 
 const sourceNames =
-  /(?:^|\.)(?:random(?:Int|Bytes|UUID)?|getRandomValues|hrtime(?:\.bigint)?|(?:Date|performance)\.now)$/;
+  /(?:^|\.)(?:random(?:Int|Bytes|UUID)?|getRandomValues|hrtime(?:\.bigint)?|(?:Date|performance)\.now|Temporal\.Now\.\w+)$/;
 
 function isSource(node: SyntaxNode): boolean {
   if (node.type === 'NewExpression')

@@ -48,6 +48,7 @@ describe('attempt', () => {
       ['Date.now()', () => Date.now()],
       ['new Date()', () => new Date()],
       ['new Date()', () => Date()],
+      ['Temporal.Now.instant()', () => Temporal.Now.instant()],
       ['Math.random()', () => Math.random()],
       ['performance.now()', () => performance.now()],
       ['crypto.randomUUID()', () => crypto.randomUUID()],

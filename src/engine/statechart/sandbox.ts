@@ -69,6 +69,11 @@ const refusals = {
     describe: (name) => `reads ${name}, which XState generates anew for each actor that runs.`,
     fix: 'use self.id: it is the id of the process.',
   },
+  storage: {
+    code: 'FL214',
+    describe: (name) => `uses ${name}, which keeps values outside the protocol's state.`,
+    fix: 'keep the value in the context.',
+  },
   exit: {
     code: 'FL607',
     describe: (name) => `ends the program with ${name}.`,

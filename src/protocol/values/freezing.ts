@@ -65,9 +65,11 @@ export function isProtected(value: Collection): boolean {
 const refusalsFor = memoize((prototype: object) => {
   const names = Object.getOwnPropertyNames(prototype);
   return names
-    .filter((name) => /^(set|add$|delete$|clear$)/.test(name))
+    .filter((name) => /^(set|add$|delete$|clear$|getOrInsert)/.test(name))
     .map((name) => {
-      const refuse = (): never => {
+      const refuse = function (this: Map<unknown, unknown>, key: unknown): unknown {
+        // For a key that the Map has, `getOrInsert` only reads.
+        if (name.startsWith('get') && this.has(key)) return this.get(key);
         throw new TypeError(
           `Cannot assign to read only property: ${name}() changes a ${prototype.constructor.name}`,
         );

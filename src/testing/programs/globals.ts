@@ -9,6 +9,7 @@ import { types } from 'node:util';
 import zlib from 'node:zlib';
 import { controlDate, wrapInvisibly, type DateClock } from '../../base/global-wrappers.ts';
 import { wrapDateNow } from '../../protocol/without-clock.ts';
+import { listTemporalClocks } from '../temporal-clock.ts';
 import type { SandboxedCode } from './sandboxed-code.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
@@ -160,6 +161,11 @@ export function wrapSources(): () => void {
   const webCrypto = Object.getPrototypeOf(crypto.webcrypto) as object;
   return wrapFunctions([
     [Date, 'now', (program) => program.readDate()],
+    ...listTemporalClocks().map(([name, readAt]): Override => [
+      Temporal.Now,
+      name,
+      (program, given) => readAt(program.readDate(), given),
+    ]),
     [Object.getPrototypeOf(nodePerformance) as object, 'now', (program) => program.readUptime()],
     // Fake timers replace the global object.
     [performance, 'now', (program) => program.readUptime()],

@@ -1,5 +1,7 @@
 import { createHook } from 'node:async_hooks';
-import { controlDate } from '../../base/global-wrappers.ts';
+import { controlDate, wrapInvisibly } from '../../base/global-wrappers.ts';
+import { isInStep } from '../../protocol/without-clock.ts';
+import { listTemporalClocks } from '../temporal-clock.ts';
 import { realTime } from './activity.ts';
 import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
 import { callers, currentCallSite, isLibrary, type CallSite } from './call-sites.ts';
@@ -239,9 +241,30 @@ export function ownerOf(file: string): TaskTimer['owner'] {
   return drivers.test(file.slice(file.lastIndexOf('node_modules') + 1)) ? 'driver' : 'library';
 }
 
-/** Makes everyone's `Date` follow a clock. Returns a function that ends this. */
+/** Makes everyone's `Date` and `Temporal.Now` follow a clock. Returns a function that ends this. */
 export function controlEveryDate(clock: () => number | undefined): () => void {
-  return controlDate({ isOn: () => true, now: () => Math.floor(clock() ?? realNow()) }, RealDate);
+  const now = () => Math.floor(clock() ?? realNow());
+  const undo = [controlDate({ isOn: () => true, now }, RealDate), ...controlTemporal(now)];
+  return () => {
+    for (const restore of undo) restore();
+  };
+}
+
+/** Returns the functions that end the control. A wrapper that other code has saved or wrapped then calls its original. */
+function controlTemporal(now: () => number): readonly (() => void)[] {
+  return listTemporalClocks().map(([name, readAt]) => {
+    const original = Reflect.get(Temporal.Now, name) as () => unknown;
+    let isOn = true;
+    const wrapper = wrapInvisibly(original, {
+      apply: (_, self, given): unknown =>
+        isOn && !isInStep() ? readAt(now(), given) : Reflect.apply(original, self, given),
+    });
+    Reflect.set(Temporal.Now, name, wrapper);
+    return () => {
+      isOn = false;
+      if (Reflect.get(Temporal.Now, name) === wrapper) Reflect.set(Temporal.Now, name, original);
+    };
+  });
 }
 
 /**
