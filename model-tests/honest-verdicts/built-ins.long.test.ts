@@ -33,10 +33,18 @@ describe('A chart', () => {
     expect(checkOwner(({ owners }) => owners.getOrInsert('known', 2)).distinctStates).toBe(2);
   });
 
+  it.each<[string, () => unknown]>([
+    ['Temporal.Duration.from(text)', () => Temporal.Duration.from({ seconds: 1 })],
+    ['[...iterator]', () => [1, 2].values().map((one) => one + 1)],
+  ])('is told to use %s for an object without properties', (fix, read) => {
+    expect(() => checkOwner(read)).toThrow(fix);
+  });
+
   const saved = sessionStorage;
   it.each<[string, () => unknown]>([
     ['a method', () => sessionStorage.getItem('owner')],
     ['a property', () => (sessionStorage['owner'] ??= 'ada')],
+    ['Object.hasOwn', () => Object.hasOwn(sessionStorage, 'owner')],
     ['a variable of its module', () => saved.getItem('owner')],
   ])("can't use sessionStorage through %s", (_, read) => {
     expect(() => checkOwner(read)).toThrow(/FL214.*keeps values outside/s);

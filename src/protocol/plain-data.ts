@@ -226,6 +226,11 @@ const instancesMax = 6;
 
 function replacementFor(value: unknown): string | undefined {
   if (value instanceof Error) return replacements.Error;
+  // These have no properties that a spread would copy.
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (tag.startsWith('Temporal.'))
+    return `store its text instead, String(value), and use ${tag}.from(text) where you need the object.`;
+  if (/Iterator|Generator$/.test(tag)) return 'store a list instead: [...iterator].';
   const name = typeof value === 'object' ? (value as object).constructor?.name : '';
   return replacements[name] ?? typeReplacements[typeof value];
 }

@@ -475,13 +475,8 @@ function wrapStorages(): void {
     const own = Object.getOwnPropertyDescriptor(globalThis, name);
     if (own?.get === undefined) continue;
     const refuse = refusal(name, 'storage');
-    const traps = {
-      get: refuse,
-      set: refuse,
-      has: refuse,
-      ownKeys: refuse,
-      deleteProperty: refuse,
-    };
+    // The handler answers every trap with the refusal.
+    const traps = new Proxy({}, { get: () => refuse });
     const get = (): unknown => {
       const storage: unknown = own.get!.call(globalThis);
       return depth > 0 && storage instanceof Storage ? new Proxy({}, traps) : storage;

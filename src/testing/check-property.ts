@@ -24,7 +24,13 @@ export async function checkProperty<Values>(
 ): Promise<RunDetails<Values>> {
   if (isVersion4(fc)) return fc.check(property, parameters);
   return new Promise((resolve, reject) => {
-    const plugin = () => ({ onAllRunsComplete: resolve });
+    const onAllRunsComplete = (details: RunDetails<Values>) => {
+      // An error without a counterexample is that of a user's plugin, before the first run.
+      const error = details.counterexample === null ? details.errorInstance : undefined;
+      if (error instanceof Error) reject(error);
+      else resolve(details);
+    };
+    const plugin = () => ({ onAllRunsComplete });
     fc.assert(property, { ...parameters, noDefaultPlugins: true, plugins: [plugin] }).catch(reject);
   });
 }

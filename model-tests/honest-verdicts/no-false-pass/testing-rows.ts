@@ -121,6 +121,8 @@ export const testingRows: Rows = {
       );
       await fails(() => expectNoViolation(protocol, { stepsMax: -1 }), 'a whole number, 1 or more');
       const endless = () => expectNoViolation(protocol, { runs: 1e9 });
+      const broken = () => ({ beforeAll: () => Promise.reject(new Error('no database')) });
+      await withPlugin(broken, () => fails(endless, 'no database'));
       const skipAll = () => ({ decorateRun: () => () => new fc.PreconditionFailure() });
       await withPlugin(skipAll, () =>
         fails(() => expectNoViolation(protocol, { runs: 5 }), 'fast-check stopped after'),
