@@ -43,7 +43,7 @@ describe('A chart', () => {
   const saved = sessionStorage;
   it.each<[string, () => unknown]>([
     ['a method', () => sessionStorage.getItem('owner')],
-    ['a property', () => (sessionStorage['owner'] ??= 'ada')],
+    ['a property', () => void (sessionStorage.owner ??= 'ada')],
     ['Object.hasOwn', () => Object.hasOwn(sessionStorage, 'owner')],
     ['a variable of its module', () => saved.getItem('owner')],
   ])("can't use sessionStorage through %s", (_, read) => {

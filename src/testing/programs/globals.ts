@@ -8,8 +8,8 @@ import { performance as nodePerformance } from 'node:perf_hooks';
 import { types } from 'node:util';
 import zlib from 'node:zlib';
 import { controlDate, wrapInvisibly, type DateClock } from '../../base/global-wrappers.ts';
+import { listTemporalClocks } from '../../base/temporal-clock.ts';
 import { wrapDateNow } from '../../protocol/without-clock.ts';
-import { listTemporalClocks } from '../temporal-clock.ts';
 import type { SandboxedCode } from './sandboxed-code.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */

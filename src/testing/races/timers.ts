@@ -1,7 +1,6 @@
 import { createHook } from 'node:async_hooks';
 import { controlDate, wrapInvisibly } from '../../base/global-wrappers.ts';
-import { isInStep } from '../../protocol/without-clock.ts';
-import { listTemporalClocks } from '../temporal-clock.ts';
+import { listTemporalClocks } from '../../base/temporal-clock.ts';
 import { realTime } from './activity.ts';
 import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
 import { callers, currentCallSite, isLibrary, type CallSite } from './call-sites.ts';
@@ -256,8 +255,11 @@ function controlTemporal(now: () => number): readonly (() => void)[] {
     const original = Reflect.get(Temporal.Now, name) as () => unknown;
     let isOn = true;
     const wrapper = wrapInvisibly(original, {
-      apply: (_, self, given): unknown =>
-        isOn && !isInStep() ? readAt(now(), given) : Reflect.apply(original, self, given),
+      apply: (_, self, given): unknown => {
+        // In a chart's step, the original refuses to read the clock.
+        const real: unknown = Reflect.apply(original, self, given);
+        return isOn ? readAt(now(), given) : real;
+      },
     });
     Reflect.set(Temporal.Now, name, wrapper);
     return () => {
