@@ -8,7 +8,7 @@ type TemporalClock = readonly [
 
 /** The functions of `Temporal.Now` that read the clock. They don't call `Date`. Empty if Node was built without `Temporal`. */
 export function listTemporalClocks(): readonly TemporalClock[] {
-  if (!('Temporal' in globalThis)) return [];
+  if (typeof Temporal === 'undefined') return [];
   return [
     ['instant', instantAt],
     ['zonedDateTimeISO', zonedAt],
