@@ -174,7 +174,8 @@ async function importText(
   try {
     const file = join(folder, 'spec.mjs');
     writing(file, () => {
-      writeFileSync(file, text + map);
+      // If a module without an `await` throws a value that is no error, Node prints a line of its own source.
+      writeFileSync(file, `${text}\nawait 0;${map}`);
     });
     const { default: whole, ...named } = (await import(pathToFileURL(file).href)) as Exports;
     return whole === undefined ? named : { default: whole, ...named };

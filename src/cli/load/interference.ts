@@ -60,7 +60,11 @@ export async function whileWatching<Value>(
   const loading: WatchedSpec = { path, isLoading: true, isProgram: false };
   spec = loading;
   // This timer alone doesn't keep the process alive. If nothing else does, the process exits, which is detected too.
-  const limit = setTimeout(() => endAtOnce(reportFailure(neverLoaded(path))), loadingMaxMs).unref();
+  const giveUp = () => endAtOnce(reportFailure(neverLoaded(path)));
+  const limit = setTimeout(giveUp, loadingMaxMs).unref();
+  // If the process ended by itself, Node would warn of an unsettled `await` in Faultline's own code.
+  const giveUpIfIdle = () => hasFailedAttempts() || giveUp();
+  process.on('beforeExit', giveUpIfIdle);
   try {
     const loaded = await load();
     // One of the program's timers may already be due.
@@ -74,6 +78,7 @@ export async function whileWatching<Value>(
     throw error;
   } finally {
     clearTimeout(limit);
+    process.off('beforeExit', giveUpIfIdle);
     loading.isLoading = false;
   }
 }
