@@ -145,7 +145,7 @@ function memoryLimit(given: MemoryInput): number {
 }
 
 /** Beyond `--memory-max`, the process may use this share of that limit, and this much for Node, the spec and garbage. */
-const overhead = { share: 0.2, bytes: 250 * 2 ** 20 };
+const overhead = { share: 0.2, bytes: 282 * 2 ** 20 };
 
 /** The limits on memory of a search. It only estimates its own memory, so that of the process is watched, too. */
 export function memoryOptions(given: MemoryInput) {
