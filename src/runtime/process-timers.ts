@@ -128,7 +128,7 @@ export class ProcessTimers {
       }
       this.#wait(name, timer);
     };
-    timer.timeout = setTimeout(end, Math.min(leftMs, partMs));
+    timer.timeout = setTimeout(end, Math.max(0, Math.min(leftMs, partMs)));
   }
 
   #end(name: string, timer: RunningTimer): void {

@@ -133,7 +133,7 @@ export class Activity {
         this.#wake = undefined;
         resolve(hasHappened);
       };
-      const timer = setTimeout(end, ms, false);
+      const timer = setTimeout(end, Math.max(0, ms), false);
       this.#wake = () => end(true);
     });
   }
