@@ -97,3 +97,20 @@ describe.each<[string, () => number]>([
     expect([before <= time, time <= Date.now()]).toEqual([true, true]);
   });
 });
+
+it("A program's immediate can clear a later one", async () => {
+  const node = program(() => {
+    let hasRun = false;
+    setImmediate(() => clearImmediate(later));
+    const later = setImmediate(() => (hasRun = true));
+    return { receive: () => undefined, state: () => ({ hasRun }), stimuli: { idle() {} } };
+  });
+  const protocol = defineProtocol({
+    id: 'immediates',
+    roles: () => ({ node }),
+    properties: ({ invariant }) => ({
+      isCleared: invariant('it never runs', (view) => !view.all('node')[0]!.context.hasRun),
+    }),
+  });
+  await expect(expectNoViolation(protocol, { runs: 10, seed: 1 })).resolves.not.toThrow();
+});

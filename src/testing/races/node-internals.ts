@@ -265,6 +265,8 @@ export function takeImmediate(resource: object): {
     isCleared = false;
     const get = () => (isCleared = true);
     Object.defineProperty(immediate, '_destroyed', { get, set() {}, enumerable: false });
+    // Node would now drop the callback, and `clearImmediate` ignores an immediate without one.
+    Object.defineProperty(immediate, '_onImmediate', { get: () => callback, set() {} });
   };
   return {
     run: () => callback.apply(immediate, args),
