@@ -73,6 +73,17 @@ describe('A declared budget', () => {
     expect(() => checkSync(defineProtocol({ id: 'raising', roles }), { budgets })).toThrow('FL104');
   });
 
+  it.each(['reply', 'inner'])('is refused for the event "%s", which is no source', (name) => {
+    const chart = createMachine({
+      on: { begin: { actions: raise({ type: 'inner' }) }, inner: {}, reply: {} },
+    });
+    const roles = () => ({ writer: role(chart, { stimuli: ['begin'] }) });
+    const check = (source: string) =>
+      checkSync(defineProtocol({ id: 'events', roles }), { budgets: { writer: { [source]: 2 } } });
+    expect(() => check(name)).toThrow(/no budget can limit\.\s+Fix: use begin\./);
+    expect(check('begin').distinctStates).toBe(1);
+  });
+
   it('limits a stimulus that depends on the state', () => {
     const notes = createMachine({
       context: { ids: [0] },

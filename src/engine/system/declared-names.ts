@@ -23,6 +23,8 @@ export interface UsedName {
   readonly namesIn: (chart: Chart, name: string) => Names;
   /** Whether one of them is meant. */
   readonly isMeant: (known: string, name: string) => boolean;
+  /** What the name is instead, if a chart has it as another kind of name. The error says this after "which". */
+  readonly otherMeaning?: string | undefined;
 }
 
 /**
@@ -32,7 +34,7 @@ export interface UsedName {
  * @throws FaultlineError with the nearest name.
  */
 export function requireKnownName(model: Model, used: UsedName): void {
-  const { name, use, code, role, namesIn, isMeant } = used;
+  const { name, use, code, role, namesIn, isMeant, otherMeaning } = used;
   const all = new Set<string>();
   const isIn = (chart: Chart): boolean => {
     const { known, mayGrow } = namesIn(chart, name);
@@ -45,7 +47,8 @@ export function requireKnownName(model: Model, used: UsedName): void {
   const owner = role === undefined ? 'no chart has' : `the chart of "${role}" doesn't have`;
   const names = [...all];
   const fix = names.length === 0 ? 'leave it out.' : `use ${names.join(', ')}.`;
-  throw new FaultlineError(code, `${use} "${name}", which ${owner}.`, didYouMean(name, names, fix));
+  const problem = `${use} "${name}", which ${otherMeaning ?? owner}.`;
+  throw new FaultlineError(code, problem, didYouMean(name, names, fix));
 }
 
 /** The key in a role's `awaits` that means a timer, if any. */

@@ -107,6 +107,7 @@ function readBudgets(model: Model, budgets: Budgets | undefined): readonly Sourc
     }
     const players = model.processes.filter((one) => one.role === role);
     if (players.length === 0) continue;
+    const isEvent = players.some(({ chart }) => eventsIn(chart, name).known.includes(name));
     requireKnownName(model, {
       name,
       use: `A budget of "${role}" names the stimulus or timer`,
@@ -114,6 +115,7 @@ function readBudgets(model: Model, budgets: Budgets | undefined): readonly Sourc
       role,
       namesIn: (chart) => sourcesIn(players, chart, name),
       isMeant: isTimerCalled,
+      otherMeaning: isEvent ? 'is a message or another event that no budget can limit' : undefined,
     });
   }
   return list;
