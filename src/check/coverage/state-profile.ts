@@ -81,8 +81,10 @@ export function stateProfile(system: System, isComplete: boolean): StateProfile 
 }
 
 /**
- * Finds the messages to a role that stay in flight without effect. For each process, `unseen` has the pairs of a
- * message and a local state that an incomplete search may have missed, or no entry if they are unknown.
+ * Finds the messages to a role that have no effect when they arrive, and suggests an `obsolete` option that drops them.
+ *
+ * @param unseen - For each process, the pairs of a message and a local state that an incomplete search may have missed.
+ * The suggestion must be safe for these pairs, too. If they are unknown, it drops only types that the chart never handles.
  */
 function idleMessages(
   system: System,

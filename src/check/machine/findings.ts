@@ -45,9 +45,9 @@ import type { FindingOptions } from '../../searches/options.ts';
 const usualStatesMax = { alone: 2000, withActors: 500, withChildMachines: 200 };
 
 /**
- * The default limit on the states of a machine: enough to try everything, few enough for a few seconds. A step takes
- * ten times as long if the machine invokes actors, and child machines multiply the steps of a state. A large chart gets
- * enough to enter each of its states.
+ * The default limit on the states of a machine, chosen so that a check takes a few seconds. A step takes ten times as
+ * long if the machine invokes actors, and child machines multiply the steps of a state. The limit is at least twice
+ * the number of the chart's states.
  */
 export function machineStatesMax({ chart }: SingleMachine): number {
   const usual = runsReceivers(chart)

@@ -78,7 +78,10 @@ export class TimedPace {
     return wait > 0 && this.#ticks < ticks && this.#steps < this.#depth + stepsPerTickMax * ticks;
   }
 
-  /** The length in ticks of the model's longest timeout or deadline. 0 if no walk can outlast it. */
+  /**
+   * The length in ticks of the longest timeout or deadline seen so far. 0 if no walk can outlast that wait, or if the
+   * walks have used up their extra steps.
+   */
   get #wait(): number {
     const { stateSlots } = this.#system;
     const ticks = longestWaitIn(stateSlots)?.ticks ?? 0;
