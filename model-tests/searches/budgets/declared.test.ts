@@ -1,4 +1,4 @@
-import { checkSync, defineProtocol, propertiesFor, role, type Budgets } from 'faultline';
+import { boolean, checkSync, defineProtocol, propertiesFor, role, type Budgets } from 'faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, enqueueActions, raise } from 'xstate';
 import type { View } from '../../../src/protocol/view.ts';
@@ -51,8 +51,14 @@ describe('A declared budget', () => {
     expect(statesWith({ 'ord*': 1 })).toBe(statesWith({ order: 1 }));
   });
 
-  it('limits a timer by the type of its event', () => {
-    const again = raise({ type: 'tick' }, { delay: 100 });
+  it.each([
+    ['is written out', raise({ type: 'tick' }, { delay: 100 })],
+    ['a function returns', raise(() => ({ type: 'tick' }), { delay: 100 })],
+    [
+      'enqueueActions raises',
+      enqueueActions(({ enqueue }) => enqueue.raise({ type: 'tick' }, { delay: 100 })),
+    ],
+  ])('limits a timer by the type of its event, which %s', (_, again) => {
     const ticker = createMachine({
       context: { count: 0 },
       entry: again,
@@ -80,7 +86,9 @@ describe('A declared budget', () => {
     const roles = () => ({ writer: role(chart, { stimuli: ['begin'] }) });
     const check = (source: string) =>
       checkSync(defineProtocol({ id: 'events', roles }), { budgets: { writer: { [source]: 2 } } });
-    expect(() => check(name)).toThrow(/no budget can limit\.\s+Fix: use begin\./);
+    expect(() => check(name)).toThrow(
+      /neither a stimulus nor the name of a timer\.\s+Fix: use begin\./,
+    );
     expect(check('begin').distinctStates).toBe(1);
   });
 
@@ -108,6 +116,28 @@ describe('A declared budget', () => {
     const budgets = { sensor: { 1000: 2 }, alarm: { 5000: 1 } };
     const { properties } = checkSync(readings, { budgets, parameters: { alarmMs: 6000 } });
     expect(properties[0]!.scope!.budgets).toEqual({ sensor: { 1000: 2 } });
+  });
+
+  it('is left out if its stimulus or its role only exists with other parameters', () => {
+    const add = assign({ count: ({ context }) => Number(context.count) + 1 });
+    const chart = createMachine({
+      context: { count: 0 },
+      on: { begin: { actions: add }, cancel: { actions: add } },
+    } as never);
+    const protocol = defineProtocol({
+      id: 'optional',
+      parameters: { cancels: boolean(), admin: boolean() },
+      roles: ({ cancels, admin }) => ({
+        user: role(chart, { stimuli: cancels ? ['begin', 'cancel'] : ['begin'] }),
+        ...(admin ? { admin: role(chart, { stimuli: ['begin'] }) } : {}),
+      }),
+      budgets: { user: { begin: 2, cancel: 1 }, admin: { begin: 4 } },
+    });
+    const statesWith = (parameters: { cancels?: boolean; admin?: boolean }) =>
+      checkSync(protocol, { parameters }).distinctStates;
+    expect(statesWith({})).toBe(3);
+    expect(statesWith({ cancels: true })).toBe(3 * 2);
+    expect(statesWith({ admin: true })).toBe(3 * 5);
   });
 
   it.each<[unknown, string]>([

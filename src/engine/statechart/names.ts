@@ -8,7 +8,7 @@ import {
   hasCode,
   type SyntaxNode,
 } from '../functions/function-source.ts';
-import { timerId, type RaiseParams } from './timers.ts';
+import { anonymousEventOf, timerId, type RaiseParams } from './timers.ts';
 import { actionTypes, isAfter, isMachine } from '../xstate.ts';
 import { getOrMake, memoize } from '../../base/maps.ts';
 
@@ -54,7 +54,10 @@ export function timersCalled(chart: AnyStateMachine, name: string): readonly str
 
 /** The names by which a declaration can mean a timer, such as the type of its event, given the name that actions use. */
 export function namesOfTimer(chart: AnyStateMachine, timer: string): readonly string[] {
-  return writtenTimers(chart).flatMap((one) => (one.timer === timer ? one.names : []));
+  const written = writtenTimers(chart).flatMap((one) => (one.timer === timer ? one.names : []));
+  // A timer that a function starts isn't among the written ones.
+  const type = anonymousEventOf(timer);
+  return type === undefined ? written : [...written, type];
 }
 
 const writtenTimers = memoize((chart: AnyStateMachine) => machinesIn(chart).flatMap(timersOf));

@@ -7,7 +7,12 @@ import {
   type SourceBudget,
 } from '../../protocol/budgets.ts';
 import { namesOfTimer, timerNamesIn, type Names } from '../statechart/names.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import {
+  chartsEver,
+  neighborsOf,
+  type Model,
+  type ProcessDeclaration,
+} from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { isTimerCalled, type Action } from './action.ts';
 import { matchesType } from '../statechart/chart.ts';
@@ -51,7 +56,7 @@ export function withBudgets(model: Model, given?: Budgets): Model {
   return all.length === 0 ? model : { ...model, budgets: budgetsFrom(all) };
 }
 
-/** A timer may only exist with other parameters, as one whose delay is a parameter. */
+/** A source may only exist with other parameters, as a timer whose delay is a parameter. */
 function hasSource({ processes }: Model, { role, name }: SourceBudget): boolean {
   const players = processes.filter((one) => one.role === role);
   return players.some(({ chart }) => {
@@ -88,7 +93,9 @@ function readBudgets(model: Model, budgets: Budgets | undefined): readonly Sourc
       'a record by stimulus or timer, such as { begin: 3 }',
     );
   const roles = Object.keys(model.protocol.rolesFor(model.parameters));
-  const unknown = Object.keys(budgets).find((role) => !roles.includes(role));
+  const unknown = Object.keys(budgets).find(
+    (role) => !roles.includes(role) && chartsEver(model.protocol, role).next().done,
+  );
   if (unknown !== undefined) {
     throw new FaultlineError(
       'FL104',
@@ -97,26 +104,36 @@ function readBudgets(model: Model, budgets: Budgets | undefined): readonly Sourc
     );
   }
   const list = listBudgets(budgets);
-  for (const { role, name, max } of list) {
-    if (!Number.isSafeInteger(max) || max < 0) {
+  for (const budget of list) {
+    if (!Number.isSafeInteger(budget.max) || budget.max < 0) {
       throw new FaultlineError(
         'FL108',
-        `The budget for "${name}" of "${role}" is not valid.`,
+        `The budget for "${budget.name}" of "${budget.role}" is not valid.`,
         'give a whole number, 0 or more.',
       );
     }
-    const players = model.processes.filter((one) => one.role === role);
-    if (players.length === 0) continue;
-    const isEvent = players.some(({ chart }) => eventsIn(chart, name).known.includes(name));
-    requireKnownName(model, {
-      name,
-      use: `A budget of "${role}" names the stimulus or timer`,
-      code: 'FL104',
-      role,
-      namesIn: (chart) => sourcesIn(players, chart, name),
-      isMeant: isTimerCalled,
-      otherMeaning: isEvent ? 'is a message or another event that no budget can limit' : undefined,
-    });
+    requireSource(model, budget);
   }
   return list;
+}
+
+/** Requires that a budget names a stimulus or a timer of its role, with these parameters or with others. */
+function requireSource(model: Model, budget: SourceBudget): void {
+  const { role, name } = budget;
+  const players = model.processes.filter((one) => one.role === role);
+  if (players.length === 0 || hasSource(model, budget)) return;
+  const isEvent = players.some(({ chart }) => eventsIn(chart, name).known.includes(name));
+  // The same chart may have this event as a stimulus once a parameter changes.
+  if (isEvent && [...neighborsOf(model)].some((other) => hasSource(other, budget))) return;
+  requireKnownName(model, {
+    name,
+    use: `A budget of "${role}" names${isEvent ? '' : ' the stimulus or timer'}`,
+    code: 'FL104',
+    role,
+    namesIn: (chart) => sourcesIn(players, chart, name),
+    isMeant: isTimerCalled,
+    otherMeaning: isEvent
+      ? 'is an event of its chart, but neither a stimulus nor the name of a timer'
+      : undefined,
+  });
 }
