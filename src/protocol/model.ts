@@ -341,13 +341,37 @@ export function withFlags(
  */
 export function* chartsEver(protocol: Protocol, role?: string): Generator<AnyStateMachine> {
   const mutations = Object.values(protocol.mutations);
-  const named = [...Object.values(protocol.sizes), ...mutations.map((one) => one.parameters ?? {})];
-  for (const given of [{}, ...named, ...variationsOf(protocol)]) {
+  for (const given of parametersEver(protocol)) {
     for (const [name, { chart }] of Object.entries(rolesIfAny(protocol, given))) {
       if (role !== undefined && role !== name) continue;
       yield chart;
       for (const { charts } of mutations) if (charts?.[name]) yield memoized(charts[name])(chart);
     }
+  }
+}
+
+/** The models of a protocol with any size or parameter value. Leaves out the combinations that the protocol rejects. */
+export function* modelsEver(protocol: Protocol): Generator<Model> {
+  for (const parameters of parametersEver(protocol)) {
+    const model = modelIfAny(protocol, { parameters });
+    if (model !== undefined) yield model;
+  }
+}
+
+/** The default parameters, those of each size and mutation, and further values to try. */
+function parametersEver(protocol: Protocol): readonly ParameterValues[] {
+  const ofMutations = Object.values(protocol.mutations).map((one) => one.parameters ?? {});
+  const named = [...Object.values(protocol.sizes), ...ofMutations] as readonly ParameterValues[];
+  return [{}, ...named, ...variationsOf(protocol)];
+}
+
+/** The model for some choices. Undefined if the protocol rejects them. */
+function modelIfAny(protocol: Protocol, choices: ModelChoices): Model | undefined {
+  try {
+    return modelOf(protocol, choices);
+  } catch {
+    // The author's function `roles` can reject parameters with any error.
+    return undefined;
   }
 }
 
@@ -393,13 +417,8 @@ function valuesOf(parameter: Protocol['parameters'][string]): readonly Parameter
 export function* neighborsOf(model: Model): Generator<Model, void> {
   const { protocol, mutation } = model;
   for (const parameters of nearbyParameters(model)) {
-    let neighbor: Model;
-    try {
-      neighbor = modelOf(protocol, { parameters, mutation });
-    } catch {
-      // The author's function `roles` can reject parameters with any error.
-      continue;
-    }
+    const neighbor = modelIfAny(protocol, { parameters, mutation });
+    if (neighbor === undefined) continue;
     yield neighbor;
   }
 }

@@ -1,4 +1,12 @@
-import { boolean, checkSync, defineProtocol, propertiesFor, role, type Budgets } from 'faultline';
+import {
+  boolean,
+  checkSync,
+  defineProtocol,
+  integer,
+  propertiesFor,
+  role,
+  type Budgets,
+} from 'faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, enqueueActions, raise } from 'xstate';
 import type { View } from '../../../src/protocol/view.ts';
@@ -138,6 +146,20 @@ describe('A declared budget', () => {
     expect(statesWith({})).toBe(3);
     expect(statesWith({ cancels: true })).toBe(3 * 2);
     expect(statesWith({ admin: true })).toBe(3 * 5);
+  });
+
+  it('is left out if only a higher number selects the chart that has its source', () => {
+    const plain = createMachine({ on: { begin: {} } });
+    const large = createMachine({ on: { 'job.*': {} } });
+    const protocol = defineProtocol({
+      id: 'sized',
+      parameters: { level: integer({ min: 1, max: 5, default: 1 }) },
+      roles: ({ level }) => ({
+        user: level < 4 ? role(plain, { stimuli: ['begin'] }) : role(large, { stimuli: ['job.a'] }),
+      }),
+    });
+    expect(checkSync(protocol, { budgets: { user: { 'job*': 1 } } }).distinctStates).toBe(1);
+    expect(() => checkSync(protocol, { budgets: { user: { 'jab*': 1 } } })).toThrow('FL104');
   });
 
   it.each<[unknown, string]>([

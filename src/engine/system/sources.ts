@@ -9,7 +9,7 @@ import {
 import { namesOfTimer, timerNamesIn, type Names } from '../statechart/names.ts';
 import {
   chartsEver,
-  neighborsOf,
+  modelsEver,
   type Model,
   type ProcessDeclaration,
 } from '../../protocol/model.ts';
@@ -122,9 +122,8 @@ function requireSource(model: Model, budget: SourceBudget): void {
   const { role, name } = budget;
   const players = model.processes.filter((one) => one.role === role);
   if (players.length === 0 || hasSource(model, budget)) return;
+  for (const other of modelsEver(model.protocol)) if (hasSource(other, budget)) return;
   const isEvent = players.some(({ chart }) => eventsIn(chart, name).known.includes(name));
-  // The same chart may have this event as a stimulus once a parameter changes.
-  if (isEvent && [...neighborsOf(model)].some((other) => hasSource(other, budget))) return;
   requireKnownName(model, {
     name,
     use: `A budget of "${role}" names${isEvent ? '' : ' the stimulus or timer'}`,
