@@ -30,6 +30,7 @@ export const addressedModules = [
   'index',
   'api/for-specs',
   'cli/cluster/shard-thread',
+  'cli/guarded-command',
   'cli/lab/rebuild',
   'cli/load/own-xstate',
   'cli/load/partial-load',

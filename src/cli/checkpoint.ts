@@ -17,6 +17,7 @@ import type { Checkpoint, CheckSnapshot, ModelParts } from '../engine/verdict/ch
 import { renameWhenFree } from '../base/portable.ts';
 import type { CheckInput } from './commands/check-options.ts';
 import { versionText, writeOut } from './terminal.ts';
+import { onCommandFiles } from './load/guard.ts';
 import { makeFolder } from './trace-files.ts';
 
 /** The content of `checkpoint.json`. The lists are files of 32-bit integers next to it. */
@@ -128,7 +129,11 @@ class CheckpointFolder implements Checkpoint {
     return performance.now() >= this.#dueAt;
   }
 
-  save({ model, search }: CheckSnapshot): void {
+  save(snapshot: CheckSnapshot): void {
+    onCommandFiles(() => this.#save(snapshot));
+  }
+
+  #save({ model, search }: CheckSnapshot): void {
     const started = performance.now();
     const path = join(this.#folder, 'checkpoint.json');
     try {
@@ -158,9 +163,11 @@ class CheckpointFolder implements Checkpoint {
   }
 
   remove(): void {
-    rmSync(join(this.#folder, 'checkpoint.json'), { force: true });
     this.#files = {};
-    this.#removeUnused();
+    onCommandFiles(() => {
+      rmSync(join(this.#folder, 'checkpoint.json'), { force: true });
+      this.#removeUnused();
+    });
   }
 
   /** Removes the files of earlier checkpoints, and of one that could not be finished. */

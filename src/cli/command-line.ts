@@ -23,6 +23,7 @@ import {
   withRepetition,
   type ParsedArgv,
 } from './options/parse-argv.ts';
+import { UnguardedFactoryError } from './load/factory-errors.ts';
 import { attemptText, reportAttempts } from './load/guard.ts';
 import { chooseXState, otherXStateText } from './load/xstate-version.ts';
 
@@ -70,13 +71,20 @@ export async function parseCommandLine(argv: readonly string[]): Promise<Chosen>
         await sayWhichXState(given);
         return code;
       } catch (error) {
-        throw refusalOf(error) ?? error;
+        if (!(error instanceof UnguardedFactoryError) || needsNetwork(given))
+          throw refusalOf(error) ?? error;
+        const { runGuardedCommand } = await import('./load/processes/run-module.ts');
+        return await runGuardedCommand(argv, true);
       } finally {
         const { writeOut } = await import('./terminal.ts');
         reportAttempts((attempt) => writeOut(attemptText(attempt), process.stderr));
       }
     },
   };
+}
+
+function needsNetwork({ command, written }: AnyInput): boolean {
+  return command === 'lab' || command === 'run' || written.cluster !== undefined;
 }
 
 /** Ends a result with the version of XState, if it isn't that of the user's project. */

@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { signalScript } from '../base/embedded-scripts.ts';
 import { grouped, memoryText, onOneLine } from '../report/text-layout.ts';
 import type { CheckProgress } from '../engine/verdict/verdict.ts';
-import { unguarded } from './load/guard.ts';
+import { guard } from './load/guard.ts';
 import { signalFields, signalStages } from './signal-state.ts';
 import type { Output } from './terminal.ts';
 import { endingSignals } from './exit.ts';
@@ -190,6 +190,7 @@ export interface Interruption {
 function interruption(): Interruption {
   const state = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   const { stage, heartbeats, hasInspected } = signalFields;
+  let isListening = false;
   let worker: Worker | undefined;
   let ended: Promise<unknown> | undefined;
   const abort = () => {
@@ -215,11 +216,12 @@ function interruption(): Interruption {
     },
     listen: () => {
       Atomics.add(state, heartbeats, 1);
-      if (worker !== undefined) return;
+      if (isListening) return;
+      isListening = true;
       for (const name of endingSignals) process.once(name, abort);
-      worker = unguarded(
-        () => new Worker(signalScript(), { eval: true, workerData: state, execArgv: [], env: {} }),
-      );
+      // A guarded process may start no thread. Its parent kills it if it doesn't react.
+      if (guard.isOn) return;
+      worker = new Worker(signalScript(), { eval: true, workerData: state, execArgv: [], env: {} });
       ended = once(worker, 'exit').catch(() => undefined);
       worker.unref();
     },

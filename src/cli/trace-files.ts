@@ -31,7 +31,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
 import { labHint } from './lab/link.ts';
 import { flagFor, type CommandInput } from './options/options.ts';
-import { writing } from './load/guard.ts';
+import { onCommandFiles, writing } from './load/guard.ts';
 import { isSpecName } from './load/specs.ts';
 import { writeOut } from './terminal.ts';
 import type { CheckResult } from '../check/result.ts';
@@ -124,7 +124,7 @@ async function saveExport(path: string, extension: string, content: Text): Promi
   const file = `${free}.${extension}`;
   writeText(file, text);
   manifest.hashes.set(basename(file), [textHash(text)]);
-  manifest.save();
+  onCommandFiles(() => manifest.save());
   if (free === path) return;
   const note = `"${path}.${extension}" may contain your own work, so the new trace is in "${file}".\n`;
   writeOut(note, process.stderr);

@@ -59,17 +59,18 @@ const accidents = [
   `dgram.createSocket('udp4').send('hello', ${udpPort}, '127.0.0.1');`,
   `{ const names = new dns.Resolver(); names.setServers(['127.0.0.1:${udpPort}']); names.resolve4('localhost', ignore); }`,
   "new (need('../database.node').Database)('app.db');",
+  "new (need('node:sqlite').Database)('app.sqlite').exec('CREATE TABLE IF NOT EXISTS orders (id)');",
+  "new (need('node:sqlite').DatabaseSync)(':memory:').exec(`VACUUM INTO 'dump.sqlite'`);",
+  "fs.mkstempSync('upload-');",
+  "{ const fd = fs.openSync('journal', 'w'); fs.writeSync(fd, 'x'); fs.fsyncSync(fd); }",
   "process.once('exit', () => writeFileSync('at-exit', ''));",
   "Promise.resolve().then(() => { try { fs.unlinkSync('notes.txt'); } catch {} });",
 ];
 
-/** These have no line of the user's on the stack, or exist only in later versions of Node. */
+/** These have no line of the user's on the stack. */
 const moreAccidents = `fetch('http://127.0.0.1:${port}').catch(ignore);
-if (globalThis.WebSocket) new WebSocket('ws://127.0.0.1:${port}').onerror = ignore;
-if (need('module').isBuiltin('node:sqlite')) {
-  new (need('node:sqlite').DatabaseSync)('app.sqlite').exec('CREATE TABLE IF NOT EXISTS orders (id)');
-  new (need('node:sqlite').DatabaseSync)(':memory:').exec("VACUUM INTO 'dump.sqlite'");
-}
+new WebSocket('ws://127.0.0.1:${port}').onerror = ignore;
+new fs.Utf8Stream({ dest: 'fast.log' }).end();
 setTimeout(() => writeFileSync('later', ''));`;
 
 const everything = `${accidents.join('\n')}\n${moreAccidents}`;

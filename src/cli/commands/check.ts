@@ -27,6 +27,7 @@ import { growthHint, largestHint } from '../growth-hint.ts';
 import { progressLine, progressText, withProgress } from '../progress.ts';
 import { assumingMissingAnswers } from '../../check/missing-answers.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
+import { guard } from '../load/guard.ts';
 import { processorLimit } from '../load/processor-limit.ts';
 import { bundledNames, type FoundSpec } from '../load/specs.ts';
 import { isProject } from '../project/source-files.ts';
@@ -205,7 +206,8 @@ function limitsOf(given: CheckInput): AsyncCheckOptions {
     symmetry: given.options.symmetry,
     symbolic: given.options.symbolic,
     compareAll: given.options.compareAll,
-    workers: given.options.workers,
+    // A guarded process may start no thread.
+    workers: guard.isOn ? undefined : given.options.workers,
     timeMax: given.options.timeMax,
     stuck: given.options.stuck ?? 'warning',
     ignored: given.options.ignored ?? 'note',

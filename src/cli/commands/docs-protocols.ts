@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { DocumentResult, Question, Selection, StudyOptions } from 'faultline/docgen';
 import { startNow, type JobPool, type PendingResult } from '../../base/jobs.ts';
 import { grouped } from '../../report/text-layout.ts';
-import { unguarded } from '../load/guard.ts';
+import { onCommandFiles } from '../load/guard.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { withPool } from '../pool/command-pool.ts';
 import { specAddressOf, type SpecAddress } from '../pool/worker-messages.ts';
@@ -123,5 +123,5 @@ async function documented(
   const written = await commentedCharts(source);
   const versions = [versionText().trim()];
   const spec = { protocol, file, readme, results, written };
-  return documentProtocol({ ...options, ...spec, versions, onDisk: unguarded });
+  return documentProtocol({ ...options, ...spec, versions, onDisk: onCommandFiles });
 }

@@ -11,7 +11,7 @@ import { near, reportFailure } from '../failure.ts';
 import { memoryOptions, refuse, residentLimit, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../exit.ts';
 import { progressLine } from '../progress.ts';
-import { guarded, guardProcess, unguarded } from '../load/guard.ts';
+import { guard, onCommandFiles } from '../load/guard.ts';
 import type { FoundSpec } from '../load/specs.ts';
 import { withCharts } from '../project/chart-sections.ts';
 import { checkApart, argvFor } from '../project/check-project.ts';
@@ -22,7 +22,7 @@ import {
   pagesOfProject,
   type PlannedPage,
 } from '../project/machine-pages.ts';
-import type { ProcessOptions } from '../load/processes/child-process.ts';
+import { runGuardedCommand, type ProcessOptions } from '../load/processes/run-module.ts';
 import { runProcesses } from '../load/processes/process-jobs.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { makeFolder, writeText } from '../trace-files.ts';
@@ -37,10 +37,8 @@ const defaultLimits = { statesMax: 200_000, mutationStatesMax: 5_000_000, search
 
 /** `faultline docs`. */
 export const docsCommand: CommandRun<DocsInput> = (given) => {
-  if (isOneProtocol(given.arguments)) return document(given);
-  // Protocols are loaded into this process. Some packages run their exit handlers without a listener of their own.
-  process.prependOnceListener('exit', guardProcess);
-  return guarded(() => document(given));
+  if (guard.isOn || isOneProtocol(given.arguments)) return document(given);
+  return runGuardedCommand(given.argv, false);
 };
 
 async function document(given: DocsInput): Promise<ExitCode> {
@@ -225,7 +223,7 @@ async function fillSections(
     const problem = `"${path}" changed while its sections were being generated, so it was not written.`;
     throw new FaultlineError('FL605', problem, 'run the command again.');
   }
-  const pictures = unguarded(() =>
+  const pictures = onCommandFiles(() =>
     (writes ? docgen.writeFiles : docgen.planFiles)(limits.folder, charted.pictures),
   );
   const isStale = text !== present || pictures.some(({ state }) => state !== 'same');
@@ -238,7 +236,7 @@ async function fillSections(
 
 /** @throws FaultlineError `FL604` for another encoding than UTF-8, which would be damaged when the file is written. */
 function storedText(path: string): string {
-  const bytes = unguarded(() => readFileSync(path));
+  const bytes = onCommandFiles(() => readFileSync(path));
   if (isUtf8(bytes)) return bytes.toString();
   throw new FaultlineError('FL604', `"${path}" is not in UTF-8.`, 'save it as UTF-8.');
 }

@@ -1,6 +1,5 @@
-// Decides when the user's code is kept from changing anything, and collects what it tried. The functions of Node that ask
-// here are in guarded-files.ts and guarded-system.ts.
-import { AsyncLocalStorage } from 'node:async_hooks';
+// The guard keeps the user's code from changing anything, and collects what it tried. Node's permission model is the
+// guarantee: see processes/permissions.ts. The stubs in guarded-files.ts and guarded-system.ts only let such code go on.
 import { cannotWrite } from '../../base/errors.ts';
 
 /** Something that guarded code tried to do. */
@@ -15,44 +14,65 @@ export interface BlockedAttempt {
   readonly action: string;
 }
 
-const context = new AsyncLocalStorage<true>();
-const state = { isEverywhere: false, isLifted: false, isInCall: false };
+/** The state of the guard in this process. */
+export const guard = {
+  /** Whether the process runs under the permission model. */
+  isOn: false,
+  /** Whether the parent process has already run the top level of the user's file, and has shown its output. */
+  isSecondRun: false,
+};
+
+const running = { withoutStubs: false, commandFiles: false, factory: false };
 const attempts = new Map<string, BlockedAttempt>();
 let listener: ((attempt: BlockedAttempt) => void) | undefined;
 
-/** Calls a function that must not change a file, start a process or use the network, and neither must its timers and promises. */
-export function guarded<Result>(call: () => Result): Result {
-  return withFlag('isInCall', () => context.run(true, call));
+/** Whether the running code gets the stubs. */
+export function isStubbed(): boolean {
+  return guard.isOn && !running.withoutStubs;
 }
 
-/** Guards all code of this process from now on, except inside {@link unguarded}. */
-export function guardProcess(): void {
-  state.isEverywhere = true;
+/** Lets Faultline call Node's own functions. The permission model still applies. */
+export function withoutStubs<Result>(call: () => Result): Result {
+  return withFlag('withoutStubs', call);
 }
 
-/** Lets Faultline itself write or start something. It ends when the function returns, also an async one. */
-export function unguarded<Result>(call: () => Result): Result {
-  return withFlag('isLifted', call);
+/** Lets a command read and write its own files synchronously, such as pages or traces, even in a guarded process. */
+export function onCommandFiles<Result>(access: () => Result): Result {
+  return withFlag('commandFiles', () => withoutStubs(access));
 }
 
-function withFlag<Result>(flag: keyof typeof state, call: () => Result): Result {
-  const before = state[flag];
-  state[flag] = true;
+/** Whether a call of {@link onCommandFiles} is on the stack. */
+export function isOnCommandFiles(): boolean {
+  return running.commandFiles;
+}
+
+/** Like {@link onCommandFiles}, but converts a failure to a single error about the path. */
+export function writing<Result>(path: string, write: () => Result): Result {
   try {
-    return call();
-  } finally {
-    state[flag] = before;
+    return onCommandFiles(write);
+  } catch (error) {
+    throw cannotWrite(path, error);
   }
 }
 
-/** Whether the running code is guarded. */
-export function isGuarded(): boolean {
-  return !state.isLifted && (state.isEverywhere || context.getStore() === true);
+/** Calls a function of the user's that makes a machine. */
+export function callFactory<Result>(call: () => Result): Result {
+  return withFlag('factory', call);
 }
 
-/** Whether a call of {@link guarded} is on the stack. */
-export function isInGuardedCall(): boolean {
-  return state.isInCall;
+/** Whether a call of {@link callFactory} is on the stack. */
+export function isInFactory(): boolean {
+  return running.factory;
+}
+
+function withFlag<Result>(flag: keyof typeof running, call: () => Result): Result {
+  const before = running[flag];
+  running[flag] = true;
+  try {
+    return call();
+  } finally {
+    running[flag] = before;
+  }
 }
 
 /** Records an attempt. Only the first of each kind at a place is kept. */
@@ -60,7 +80,7 @@ export function addAttempt(attempt: BlockedAttempt): void {
   const key = `${attempt.kind} ${attempt.place}`;
   if (attempts.has(key)) return;
   attempts.set(key, attempt);
-  if (listener !== undefined) unguarded(() => listener!(attempt));
+  listener?.(attempt);
 }
 
 /** The attempts so far, also those of the processes that this one has started. */
@@ -82,13 +102,4 @@ export function reportAttempts(report: (attempt: BlockedAttempt) => void): void 
 export function attemptText({ place, loaded, action }: BlockedAttempt): string {
   const through = loaded === undefined ? '' : `, used by ${loaded},`;
   return `Blocked: ${place}${through} tried to ${action}.\n`;
-}
-
-/** Writes a file, and converts a failure to a single error. */
-export function writing<Result>(path: string, write: () => Result): Result {
-  try {
-    return unguarded(write);
-  } catch (error) {
-    throw cannotWrite(path, error);
-  }
 }

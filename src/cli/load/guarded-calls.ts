@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { errorPlace, near } from '../failure.ts';
-import { addAttempt, isGuarded, type BlockedAttempt } from './guard.ts';
-import { copyFolder, loadedPath, noteFailedAttempt } from './interference.ts';
+import { addAttempt, guard, isStubbed, type BlockedAttempt } from './guard.ts';
+import { copyFolder, isLoading, loadedPath, noteFailedAttempt } from './interference.ts';
 
 /** What guarded code gets instead of a function of Node. `original` is bound to the object of the call. */
 export type Replacement = (
@@ -12,18 +12,18 @@ export type Replacement = (
 
 type Callable = (...given: unknown[]) => unknown;
 
-/** Replaces a function or a class for guarded code. Does nothing if this version of Node lacks it. */
+/** Replaces a function or a class for guarded code. Does nothing if the owner lacks it. */
 export function intercept(owner: object, name: string, replacement: Replacement): void {
   const original: unknown = Reflect.get(owner, name);
   if (typeof original !== 'function') return;
   const handler: ProxyHandler<Callable> = {
     apply: (target, self, given: unknown[]) =>
-      isGuarded()
+      isStubbed()
         ? replacement(given, (...other) => target.apply(self, other), self as never)
         : target.apply(self, given),
     construct: (target, given: unknown[], subclass) => {
       const make = (...other: unknown[]) => Reflect.construct(target, other, subclass) as object;
-      return isGuarded()
+      return isStubbed()
         ? (replacement(given, make, undefined as never) as object)
         : make(...given);
     },
@@ -37,6 +37,7 @@ export function noteAttempt(kind: BlockedAttempt['kind'], action: string): void 
   const [, file, line] = /^ \((.*):(\d+):\d+\)$/.exec(errorPlace(new Error())) ?? [];
   // A copy of the file repeats what the file itself has tried.
   if (file?.includes(copyFolder) === true) return;
+  if (guard.isSecondRun && isLoading()) return;
   const loaded = near(resolve(loadedPath()));
   const place = file === undefined ? loaded : `${file}:${line}`;
   addAttempt({ place, kind, action, ...(file !== undefined && file !== loaded && { loaded }) });

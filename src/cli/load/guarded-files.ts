@@ -1,14 +1,14 @@
 // Copy on write: guarded code changes private copies of files, and reads them back. A constructor that creates its data file
-// and then parses it works as it does in the application, and the user's files stay as they are.
+// and then parses it works as it does in the application, whereas Node would refuse its first write.
 import fs from 'node:fs';
-import { createRequire, isBuiltin } from 'node:module';
+import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
+import sqlite from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
-import v8 from 'node:v8';
 import { modulePath } from '../../base/package-files.ts';
 import { near } from '../failure.ts';
-import { unguarded } from './guard.ts';
-import { intercept, noteAttempt, type Replacement } from './guarded-calls.ts';
+import { withoutStubs } from './guard.ts';
+import { callBack, intercept, noteAttempt, type Replacement } from './guarded-calls.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 /** What a function does with an argument. `opens` depends on the flags. */
@@ -18,9 +18,8 @@ type Use = 'reads' | 'writes' | 'removes' | 'opens';
 const fileFunctions: readonly (readonly [uses: readonly Use[], names: string])[] = [
   [['reads'], 'access exists lstat opendir readdir realpath stat statfs watch'],
   [['opens'], 'open readFile'],
-  [['writes'], 'appendFile writeFile truncate mkdir mkdtemp mkdtempDisposable'],
+  [['writes'], 'appendFile writeFile truncate mkdir mkdtemp mkdtempDisposable mkstemp'],
   [['writes'], 'chmod chown utimes lchmod lchown lutimes'],
-  [['writes'], 'write writev ftruncate fchmod fchown futimes'],
   [['removes'], 'rm rmdir unlink'],
   [['reads', 'writes'], 'copyFile'],
   [['removes', 'writes'], 'rename'],
@@ -29,11 +28,14 @@ const fileFunctions: readonly (readonly [uses: readonly Use[], names: string])[]
 /** These are skipped: a link among the copies could lead to a real file. */
 const linkingFunctions = ['link', 'symlink'];
 
-const handleMethods = 'appendFile chmod chown truncate utimes write writeFile writev'.split(' ');
+const flushingMethods = ['sync', 'datasync'];
+const attributeMethods = ['chmod', 'chown', 'utimes'];
 
 /** A larger file, such as a log, starts empty. */
 const copiedBytesMax = 2 ** 26;
 
+/** The only folder in which Node lets this process write. */
+const privateFolder = tmpdir();
 /** The folder of the copies, once there is one. */
 let root: string | undefined;
 /** The absolute paths that guarded code has removed. */
@@ -61,25 +63,21 @@ export function guardFiles(): void {
       });
     }
   }
-  for (const [owner, name] of [
-    [v8, 'writeHeapSnapshot'],
-    [process.report, 'writeReport'],
-  ] as const) {
-    intercept(owner, name, () => (noteAttempt('file', `call ${name}()`), ''));
-  }
   guardSqlite();
 }
 
-/** Guards the methods of file handles. Node exports no class for them, so this opens one. */
-export async function guardFileHandles(): Promise<void> {
+/** Lets the calls succeed that Node refuses for every open file. Node exports no class for handles, so this opens one. */
+export async function guardOpenFiles(): Promise<void> {
   const handle = await fs.promises.open(modulePath('index'));
   await handle.close();
-  for (const name of handleMethods) {
-    intercept(Object.getPrototypeOf(handle) as object, name, (given, original, { fd }) => {
-      if (mayChange(fd)) return original(...given);
-      const [buffer] = given as [{ readonly length?: number } | undefined];
-      return Promise.resolve({ buffer, bytesWritten: buffer?.length });
-    });
+  for (const name of [...flushingMethods, ...attributeMethods]) {
+    const skip = (given: readonly unknown[]) => {
+      if (attributeMethods.includes(name)) noteAttempt('file', 'change an open file');
+      callBack(given, null);
+    };
+    intercept(fs, `f${name}`, skip);
+    intercept(fs, `f${name}Sync`, skip);
+    intercept(Object.getPrototypeOf(handle) as object, name, () => Promise.resolve(skip([])));
   }
 }
 
@@ -118,9 +116,8 @@ function useOfFlags(second: unknown): Use {
 function redirected(file: unknown, use: Use): unknown {
   if (use === 'reads' && root === undefined) return file;
   const path = pathIn(file);
-  if (path === undefined) return use === 'reads' ? file : redirectedOpenFile(file);
-  if (isCopy(path) || isOfEsbuild(path)) return file;
-  return unguarded(() => {
+  if (path === undefined || isPrivate(path)) return file;
+  return withoutStubs(() => {
     const copy = copyPath(path);
     if (use === 'reads') {
       const isChanged = isRemoved(path) || (fs.existsSync(copy) && !statOf(path)?.isDirectory());
@@ -134,33 +131,6 @@ function redirected(file: unknown, use: Use): unknown {
   });
 }
 
-/** A descriptor or a handle may be older than the guard. */
-function redirectedOpenFile(file: unknown): unknown {
-  const fd = typeof file === 'number' ? file : (file as { readonly fd?: unknown } | null)?.fd;
-  if (typeof fd !== 'number' || mayChange(fd)) return file;
-  const discarded = copyPath(resolve('/discarded'));
-  if (typeof file !== 'number') return discarded;
-  return (discardingFd ??= unguarded(() => fs.openSync(discarded, 'w')));
-}
-
-let discardingFd: number | undefined;
-/** The inodes of the copies. */
-const inodes = new Set<bigint>();
-
-/** Whether an open file is a copy, the output of the process, or a pipe. Otherwise this records the attempt. */
-function mayChange(fd: number): boolean {
-  if (fd <= 2) return true;
-  return unguarded(() => {
-    const stats = fs.fstatSync(fd, { bigint: true });
-    if (inodes.has(stats.ino) || !(stats.isFile() || stats.isDirectory())) return true;
-    for (const path of root === undefined ? [] : fs.readdirSync(root, { recursive: true })) {
-      inodes.add(fs.statSync(join(root!, String(path)), { bigint: true }).ino);
-    }
-    if (!inodes.has(stats.ino)) noteAttempt('file', 'change an open file');
-    return inodes.has(stats.ino);
-  });
-}
-
 /** The absolute path that an argument names. Undefined for a descriptor or a handle. */
 function pathIn(file: unknown): string | undefined {
   if (file instanceof Uint8Array) return pathIn(Buffer.from(file).toString());
@@ -170,13 +140,8 @@ function pathIn(file: unknown): string | undefined {
   return href === undefined ? undefined : resolve(fileURLToPath(href));
 }
 
-function isCopy(path: string): boolean {
-  return root !== undefined && path.startsWith(root + sep);
-}
-
-/** esbuild passes a large text to its program in a temporary file. */
-function isOfEsbuild(path: string): boolean {
-  return /[\\/]esbuild-[\da-f]{64}$/.test(path);
+function isPrivate(path: string): boolean {
+  return (path + sep).startsWith(privateFolder + sep);
 }
 
 function isRemoved(path: string): boolean {
@@ -184,15 +149,7 @@ function isRemoved(path: string): boolean {
 }
 
 function copyPath(path: string): string {
-  if (root === undefined) {
-    const folder = (root = unguarded(() => temporaryFolder('faultline-guard-')));
-    // `reallyExit` follows all exit handlers, and those of the user may still write.
-    const ending = process as unknown as { reallyExit: (code: number) => never };
-    const { reallyExit } = ending;
-    const remove = () => unguarded(() => fs.rmSync(folder, { recursive: true, force: true }));
-    ending.reallyExit = (code) => (remove(), reallyExit.call(process, code));
-    process.on('exit', remove);
-  }
+  root ??= temporaryFolder('copies-');
   // The letter of a drive on Windows becomes a folder.
   return join(root, path.replace(/^(\w):/, '$1'));
 }
@@ -212,14 +169,8 @@ function statOf(path: string): fs.Stats | undefined {
   return fs.existsSync(path) ? fs.statSync(path) : undefined;
 }
 
-/** SQLite, a part of Node since version 22, opens its files without `node:fs`. */
+/** SQLite opens its files without `node:fs`. */
 function guardSqlite(): void {
-  if (!isBuiltin('node:sqlite')) return;
-  const sqlite = withoutWarnings(
-    () => createRequire(import.meta.url)('node:sqlite') as unknown,
-  ) as {
-    readonly DatabaseSync: { readonly prototype: object };
-  };
   const database = (location: unknown) => {
     if (location === ':memory:' || location === '') return location;
     const isUri = typeof location === 'string' && location.startsWith('file:');
@@ -234,19 +185,8 @@ function guardSqlite(): void {
       return original('SELECT 1');
     });
   }
-  intercept(sqlite, 'DatabaseSync', ([location, ...rest], make) =>
-    make(database(location), ...rest),
-  );
-  intercept(sqlite, 'backup', ([from, to, ...rest], backup) => backup(from, database(to), ...rest));
-}
-
-/** Node warns when an experimental module is loaded. */
-function withoutWarnings<Result>(load: () => Result): Result {
-  const emitWarning = process.emitWarning.bind(process);
-  process.emitWarning = () => undefined;
-  try {
-    return load();
-  } finally {
-    process.emitWarning = emitWarning;
+  for (const name of ['Database', 'DatabaseSync']) {
+    intercept(sqlite, name, ([location, ...rest], make) => make(database(location), ...rest));
   }
+  intercept(sqlite, 'backup', ([from, to, ...rest], backup) => backup(from, database(to), ...rest));
 }

@@ -1,44 +1,69 @@
 // What guarded code gets instead of processes, threads, the network and native addons. Nothing here throws, because a function
 // that connects on the side must still return its machine. Failures arrive later, as they do when a server is down.
-import childProcess from 'node:child_process';
+import childProcess, { type ChildProcess } from 'node:child_process';
 import dgram from 'node:dgram';
-import dns from 'node:dns';
+import { subscribe } from 'node:diagnostics_channel';
 import { EventEmitter } from 'node:events';
 import nodeModule from 'node:module';
 import net from 'node:net';
-import { basename, join } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import threads from 'node:worker_threads';
 import { transform } from '#esbuild';
-import { ownFolder } from '../../base/package-files.ts';
 import { standIn } from '../../check/machine/stand-in.ts';
 import { clocksStandStill } from '../../protocol/without-clock.ts';
-import { guarded, isInGuardedCall, unguarded } from './guard.ts';
+import { near } from '../failure.ts';
+import { guard, isInFactory, isStubbed, type BlockedAttempt } from './guard.ts';
 import { callBack, intercept, noteAttempt } from './guarded-calls.ts';
-import { guardFileHandles, guardFiles } from './guarded-files.ts';
+import { noteFailedAttempt } from './interference.ts';
+import { dropStartupPermissions } from './processes/permissions.ts';
 
 let installed: Promise<void> | undefined;
 
 /**
- * Puts the guard into the modules of Node. It must precede the first of the user's files, which may keep a function for later.
- * Code that isn't guarded notices nothing.
+ * Completes the guard of a guarded process, and does nothing in any other. It must precede the first of the user's files,
+ * which may keep a function for later.
  */
-export function installGuard(): Promise<void> {
-  return (installed ??= install());
+export async function installGuard(): Promise<void> {
+  if (guard.isOn) await (installed ??= install());
 }
 
 async function install(): Promise<void> {
   // This starts the process of esbuild while that is possible. The first build reports a failure.
-  void unguarded(async () => transform('')).catch(() => undefined);
-  await guardFileHandles();
+  void (async () => transform(''))().catch(() => undefined);
+  dropStartupPermissions();
+  const { guardFiles, guardOpenFiles } = await import('./guarded-files.ts');
+  await guardOpenFiles();
   guardFiles();
   guardProcesses();
   guardThreads();
   guardSockets();
-  guardNames();
   guardAddons();
-  guardListeners();
   nodeModule.syncBuiltinESMExports();
+  reportRefusals();
+}
+
+type Refusal = readonly [BlockedAttempt['kind'], action: (resource: string) => string];
+
+/** How to report a call that Node has refused, by the name of its diagnostics channel. */
+const refusals: Readonly<Record<string, Refusal>> = {
+  fs: ['file', (path) => (path === '' ? 'change files' : `write "${near(resolve(path))}"`)],
+  net: ['network', (address) => (address === '' ? 'use the network' : `reach "${address}"`)],
+  child: ['process', (program) => `start "${program}"`],
+  worker: ['process', () => 'start a thread'],
+  addon: ['addon', () => 'load a native addon'],
+  ffi: ['addon', () => 'call a native library'],
+  wasi: ['addon', () => 'run a WASI program'],
+};
+
+function reportRefusals(): void {
+  for (const [name, [kind, action]] of Object.entries(refusals)) {
+    subscribe(`node:permission-model:${name}`, (refused) => {
+      if (!isStubbed()) return;
+      noteFailedAttempt();
+      noteAttempt(kind, action((refused as { readonly resource: string }).resource));
+    });
+  }
 }
 
 function blocked(action: string): Error {
@@ -49,12 +74,16 @@ function blocked(action: string): Error {
 
 function guardProcesses(): void {
   const note = (program: unknown) => noteAttempt('process', `start "${String(program)}"`);
-  // `spawn`, `exec`, `execFile`, `fork` and `cluster` all come here. Node reports a missing program in the way that each expects.
-  const missing = join(ownFolder, 'blocked-by-faultline');
-  intercept(childProcess.ChildProcess.prototype, 'spawn', ([options], spawn) => {
+  // `spawn`, `exec`, `execFile`, `fork` and `cluster` all come here.
+  intercept(childProcess.ChildProcess.prototype, 'spawn', ([options], _, child: ChildProcess) => {
     const { file, args = [] } = options as { file: string; args?: readonly string[] };
-    note(args[1] === '-c' ? args[2] : file);
-    return spawn({ ...(options as object), file: missing });
+    const program = args[1] === '-c' ? args[2] : file;
+    note(program);
+    const stdio = [new PassThrough(), new PassThrough().end(), new PassThrough().end()];
+    const [stdin, stdout, stderr] = stdio;
+    Object.assign(child, { stdio, stdin, stdout, stderr, send: () => false, kill: () => false });
+    setImmediate(() => child.emit('error', blocked(`start "${program}"`)));
+    setImmediate(() => child.emit('close', 1, null));
   });
   const noOutput = (given: readonly unknown[]) => {
     note(given[0]);
@@ -74,7 +103,7 @@ function guardProcesses(): void {
       output: [null, stdout, stdout],
     };
   });
-  intercept(process, 'execve', ([program]) => note(program));
+  // The permission model doesn't cover signals.
   intercept(process, 'kill', ([pid, signal], kill) => {
     if (pid === process.pid || signal === 0) return kill(pid, signal);
     noteAttempt('process', `send a signal to process ${String(pid)}`);
@@ -82,7 +111,6 @@ function guardProcesses(): void {
   });
 }
 
-/** Another thread has its own modules, without the guard. */
 function guardThreads(): void {
   const action = 'start a thread';
   intercept(threads, 'Worker', () => {
@@ -141,40 +169,12 @@ function addressIn([first, second]: readonly unknown[]): string {
   return `${typeof host === 'string' ? host : 'localhost'}:${port}`;
 }
 
-function guardNames(): void {
-  const { promises } = dns;
-  const queries = Object.keys(promises).filter((name) => /^(?:lookup|resolve|reverse)/.test(name));
-  for (const owner of [dns, dns.Resolver.prototype, promises, promises.Resolver.prototype]) {
-    for (const name of queries) {
-      intercept(owner, name, (given) => {
-        const action = `look up "${String(given[0])}"`;
-        noteAttempt('network', action);
-        if (typeof given.at(-1) !== 'function') return Promise.reject(blocked(action));
-        return callBack(given, blocked(action));
-      });
-    }
-  }
-}
-
 /** Native code can do anything, so an addon becomes a stub. A step that needs it isn't explored. */
 function guardAddons(): void {
   intercept(process, 'dlopen', ([module, path]) => {
     const name = basename(String(path));
     noteAttempt('addon', `load the native addon "${name}"`);
-    const exports = standIn(name, () => isInGuardedCall() || !clocksStandStill());
+    const exports = standIn(name, () => isInFactory() || !clocksStandStill());
     Reflect.set(module as object, 'exports', exports);
   });
-}
-
-/** A handler of `exit` or of a signal runs outside the call that has added it. */
-function guardListeners(): void {
-  // `once` calls `on`.
-  for (const name of ['on', 'addListener', 'prependListener']) {
-    intercept(process, name, ([event, handler], add) => {
-      const call = handler as ((...given: unknown[]) => unknown) & { listener?: unknown };
-      const bound = (...given: unknown[]) => guarded(() => call.apply(process, given));
-      // By this property, `off` finds a handler inside its wrapper.
-      return add(event, Object.assign(bound, { listener: call.listener ?? call }));
-    });
-  }
 }

@@ -9,7 +9,7 @@ import { addWrittenCode } from '../../engine/functions/code-text.ts';
 import { sourceText } from '../../engine/functions/function-source.ts';
 import { bundleFile, bundlePartly, viteVariables, type Bundle } from './bundle-file.ts';
 import { lineOfFunction } from '../../engine/functions/function-internals.ts';
-import { unguarded, writing } from './guard.ts';
+import { guard, writing } from './guard.ts';
 import { installGuard } from './guarded-system.ts';
 import { copyFolder, unlessBlocked } from './interference.ts';
 import { unloadedExport } from './spec-exports.ts';
@@ -45,7 +45,8 @@ export async function importFile(
   how: 'whole' | 'partly' = 'whole',
 ): Promise<Exports> {
   // Stdout is reserved for results, which programs may read, so the file's output goes to stderr.
-  globalThis.console = new Console(process.stderr);
+  const output = guard.isSecondRun ? discardingStream() : process.stderr;
+  globalThis.console = new Console(output);
   // XState builds charts recursively, so the line of the user's file is deep in the stack.
   Error.stackTraceLimit = 50;
   process.setSourceMapsEnabled(true);
@@ -55,9 +56,9 @@ export async function importFile(
   addWrittenCode(writtenCodeIn(bundle));
   placeFinders.unshift(writtenPlacesIn(bundle, dirname(path)));
   // A program may write to stdout without the console.
-  const { stdout, stderr } = process;
+  const { stdout } = process;
   const write = stdout.write.bind(stdout);
-  stdout.write = stderr.write.bind(stderr);
+  stdout.write = output.write.bind(output);
   try {
     const loading = importText(
       { ...bundle, text: `${bundle.text}\nexport const faultline$$scope = () => undefined;` },
@@ -148,8 +149,7 @@ function withoutFolders(code: string, path: string): string {
 export async function importCopy(path: string): Promise<Exports> {
   const { text } = bundles.get(path) ?? (await bundleFile(path));
   const { console } = globalThis;
-  const discarded = new Writable({ write: (_chunk, _encoding, done) => done() });
-  globalThis.console = new Console(discarded);
+  globalThis.console = new Console(discardingStream());
   try {
     // Without a source map, errors show that they come from a copy.
     return await importText({ text, map: '' }, copyFolder);
@@ -158,16 +158,20 @@ export async function importCopy(path: string): Promise<Exports> {
   }
 }
 
+function discardingStream(): Writable {
+  return new Writable({ write: (_chunk, _encoding, done) => done() });
+}
+
 /** Imports a bundle. Each call creates new modules, because the file name is unique. */
 async function importText(
   { text, map }: Pick<Bundle, 'text' | 'map'>,
   prefix: string,
 ): Promise<Exports> {
-  const folder = unguarded(() => temporaryFolder(prefix));
-  const remove = () => unguarded(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder(prefix);
+  const remove = () => rmSync(folder, { recursive: true, force: true });
   // The file may never finish loading.
   process.on('exit', remove);
-  // A logger may copy all output to a file, and would then run outside the guard when Faultline prints.
+  // A logger may copy all output to a file, and would then run whenever Faultline prints.
   const writers = [process.stdout, process.stderr].map(
     (stream) => [stream, Reflect.get(stream, 'write')] as const,
   );

@@ -7,7 +7,7 @@ import { refusal, refuseInSteps, refuseTakenClocks } from '../../protocol/withou
 import { stackFrames } from '../../base/portable.ts';
 import { near, reportFailure } from '../failure.ts';
 import { endAtOnce, isEnding } from '../exit.ts';
-import { isGuarded } from './guard.ts';
+import { guard } from './guard.ts';
 
 /** The time limit for loading a spec. A slower one probably waits for an event that never happens. */
 const loadingMaxMs = 60_000;
@@ -30,6 +30,11 @@ let spec: WatchedSpec | undefined;
 /** The path of the spec file that was loaded last, as the user typed it. */
 export function loadedPath(): string {
   return spec?.path ?? '';
+}
+
+/** Whether the top level of a spec file is running. */
+export function isLoading(): boolean {
+  return spec?.isLoading === true;
 }
 
 /** The files for which the guard has refused a connection, a process or an addon. They don't notice discarded writes. */
@@ -91,7 +96,7 @@ const idleMaxMs = 1000;
  * Only idle time counts, so a busy machine doesn't change the result.
  */
 export async function unlessBlocked<Value>(awaited: Value): Promise<Awaited<Value>> {
-  if (!isGuarded()) return await awaited;
+  if (!guard.isOn) return await awaited;
   const idleMs = () => performance.eventLoopUtilization().idle;
   let sinceMs = idleMs();
   let timer: NodeJS.Timeout | undefined;
@@ -208,8 +213,8 @@ function watchProcess(): void {
 
 /** The reason why the process exits before the command has a result. Undefined if Faultline exits it. */
 function earlyEnd(stack: string): unknown {
-  const { path, isLoading } = spec!;
-  if (!stack.includes('process.exit')) return isLoading ? neverLoaded(path) : undefined;
+  const { path } = spec!;
+  if (!stack.includes('process.exit')) return isLoading() ? neverLoaded(path) : undefined;
   const { isOwn, place } = originOf(stack);
   if (isOwn) return undefined;
   return endsProcess(path, place);

@@ -13,7 +13,8 @@ import {
 } from '../../check/machine/machine-factories.ts';
 import { protocolOfMachine } from '../../check/machine/protocol-of-machine.ts';
 import { refuseRenamedKeys, requireXState5 } from '../../engine/statechart/xstate4.ts';
-import { guarded } from './guard.ts';
+import { callFactory, guard } from './guard.ts';
+import { exportMachineFix, UnguardedFactoryError } from './factory-errors.ts';
 import type { Exports } from './import-file.ts';
 import { runsXState4 } from './xstate-version.ts';
 
@@ -123,8 +124,7 @@ export function hasProtocol(module: Exports, id: string | undefined): boolean {
 /** Whether a file has a machine or a function that makes one, and no protocol. */
 export function hasMachine(module: Exports, path: string): boolean {
   const exports = { ...hiddenIn(module), ...allExports(module) };
-  const isMaker = (value: unknown) => typeof value === 'function' && makerOf(value) !== undefined;
-  const hasOne = machinesIn(exports, path).length > 0 || Object.values(exports).some(isMaker);
+  const hasOne = machinesIn(exports, path).length > 0 || Object.values(exports).some(isFactory);
   return hasOne && !hasProtocol(module, undefined);
 }
 
@@ -170,20 +170,20 @@ function machinesIn(exports: Exports, path: string): readonly NamedMachine[] {
 /**
  * The machines that a file exports in another form: as a function that makes one, or as what `createMachine` takes.
  *
- * @throws FaultlineError `FL603` if the only function needs arguments.
+ * @throws FaultlineError `FL603` if the only function needs arguments, or if this process isn't guarded.
  */
 function machinesMade(exports: Exports, path: string, notes: MachineNotes): Exports {
+  const factory = Object.keys(exports).find((name) => isFactory(exports[name]));
+  if (factory !== undefined && !guard.isOn) throw new UnguardedFactoryError(path, factory);
   const made = Object.entries(exports).map(([name, one]) => [name, madeOf(one, notes)] as const);
   const needy = made.find(([, result]) => result instanceof Error)?.[0];
   if (needy === undefined || made.some(([, result]) => isMachine(result))) {
     return Object.fromEntries(made);
   }
-  const file = `./${basename(path)}`;
-  const [name, what] = needy === 'default' ? ['make', 'make'] : [needy, `{ ${needy} }`];
   throw new FaultlineError(
     'FL603',
     `The file "${path}" exports the function "${needy}", but Faultline doesn't know which arguments to pass to it to get a machine.`,
-    `create a file with these two lines, and check that file: import ${what} from '${file}'; export const machine = ${name}(…);`,
+    exportMachineFix(path, needy, 'check'),
   );
 }
 
@@ -194,6 +194,10 @@ export function madeOf(value: unknown, notes: MachineNotes): unknown {
   return make && resultOf(make as () => Machine, notes);
 }
 
+function isFactory(value: unknown): boolean {
+  return typeof value === 'function' && makerOf(value) !== undefined;
+}
+
 /** The function itself or the method of a class, whichever makes a machine. */
 function makerOf(value: object): object | undefined {
   return machineMethodOf(value) ?? (makesMachine(value) ? value : undefined);
@@ -202,7 +206,7 @@ function makerOf(value: object): object | undefined {
 /** The machine that a function makes, or an error if no arguments could be generated for it. */
 function resultOf(make: () => Machine, notes: MachineNotes): unknown {
   try {
-    const result: unknown = guarded(() => machineMadeBy(make, notes));
+    const result: unknown = callFactory(() => machineMadeBy(make, notes));
     return isMachine(result) ? result : new Error('no machine');
   } catch (error) {
     return error instanceof Error ? error : new Error(String(error));

@@ -1,11 +1,9 @@
 /** The pool of `mutate`, `docs` and `walk`. Its workers load a spec once, and take one job after another. */
-import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { residentLimit, type CommandInput } from '../options/options.ts';
-import { isGuarded, unguarded } from '../load/guard.ts';
-import { temporaryFolder } from '../load/temporary-folder.ts';
+import { addAttempt, guard } from '../load/guard.ts';
 import { progressLine, withProgress, type Visible } from '../progress.ts';
-import { startModule } from '../load/processes/child-process.ts';
+import { startModule } from '../load/processes/start-module.ts';
 import { Pool, type PoolWorker } from '../load/processes/pool.ts';
 import type { WorkerReply, WorkerRequest, WorkerSetup } from './worker-messages.ts';
 
@@ -43,7 +41,7 @@ export function withPool<Progress, Task, Result>(
     const setup = {
       service,
       memoryMax: given.options.memoryMax,
-      isGuarded: isGuarded(),
+      isGuarded: guard.isOn,
       startedMs: performance.timeOrigin,
     };
     const exits: Promise<void>[] = [];
@@ -75,24 +73,37 @@ function startWorker<Task>(
   setup: WorkerSetup,
   onChange: () => void,
 ): PoolWorker<Task> & { readonly exit: Promise<void> } {
-  const { env, remove } = privateTemporaryFolder();
-  const child = startModule('cli/pool/worker', [], {
-    env,
-    streams: ['ignore', 'ignore', 'ignore'],
-    serialization: 'advanced',
-    onMemory: (bytes) => (worker.bytes = bytes),
-    // What this process is allowed to do has happened here, so it isn't reported as blocked.
-    onAttempt: setup.isGuarded ? undefined : () => undefined,
-  });
-  const send = (request: WorkerRequest) => child.connected && child.send(request, () => undefined);
+  const exit = Promise.withResolvers<void>();
   let answer: ((reply: { readonly sent: unknown } | undefined) => void) | undefined;
+  const onReply = (reply: WorkerReply) => {
+    if (reply.kind === 'progress') worker.progress = reply.text;
+    if (reply.kind === 'done') answer?.({ sent: reply.result });
+    if (reply.kind === 'failed') answer?.(undefined);
+    if (reply.kind !== 'ready') return;
+    worker.state = 'ready';
+    onChange();
+  };
+  const child = startModule(
+    { module: 'cli/pool/worker', argv: [], output: 'ignored', serialization: 'advanced' },
+    (event) => {
+      if (event.kind === 'message') onReply(event.message as WorkerReply);
+      if (event.kind === 'memory') worker.bytes = event.bytes;
+      // What this process is allowed to do has happened here, so it isn't reported as blocked.
+      if (event.kind === 'attempt' && setup.isGuarded && !guard.isSecondRun)
+        addAttempt(event.attempt);
+      if (event.kind !== 'end') return;
+      worker.state = 'dead';
+      answer?.(undefined);
+      onChange();
+      exit.resolve();
+    },
+  );
+  const send: (request: WorkerRequest) => void = child.send;
   const worker = {
     state: 'starting' as PoolWorker<Task>['state'],
     bytes: 0,
     progress: '',
-    exit: new Promise<void>((resolve) =>
-      child.on('error', () => resolve()).on('exit', () => resolve()),
-    ),
+    exit: exit.promise,
     run: (task: Task) =>
       new Promise<{ readonly sent: unknown } | undefined>((resolve) => {
         answer = resolve;
@@ -104,35 +115,9 @@ function startWorker<Task>(
           resolve(undefined);
         }
       }),
-    cancel: () => void send({ kind: 'cancel' }),
-    end: () => void child.kill('SIGKILL'),
+    cancel: () => send({ kind: 'cancel' }),
+    end: child.kill,
   };
-  void worker.exit.then(() => {
-    remove();
-    worker.state = 'dead';
-    answer?.(undefined);
-    onChange();
-  });
-  child.on('message', (reply: WorkerReply) => {
-    if (reply.kind === 'progress') worker.progress = reply.text;
-    if (reply.kind === 'done') answer?.({ sent: reply.result });
-    if (reply.kind === 'failed') answer?.(undefined);
-    if (reply.kind !== 'ready' || worker.state === 'dead') return;
-    worker.state = 'ready';
-    onChange();
-  });
   send({ kind: 'setup', setup });
   return worker;
-}
-
-/** A worker is killed when it isn't needed any more, so it can't remove its temporary files. */
-function privateTemporaryFolder(): { env: NodeJS.ProcessEnv; remove: () => void } {
-  try {
-    const folder = unguarded(() => temporaryFolder('faultline-worker-'));
-    const remove = () => unguarded(() => rmSync(folder, { recursive: true, force: true }));
-    return { env: { ...process.env, TMPDIR: folder, TEMP: folder }, remove };
-  } catch {
-    // A bundled spec needs no such files.
-    return { env: process.env, remove: () => undefined };
-  }
 }

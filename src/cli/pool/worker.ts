@@ -19,7 +19,7 @@ process.channel?.ref();
 process.on('message', (request: WorkerRequest) => {
   if (request.kind === 'setup') void setUp(request.setup);
   else if (request.kind === 'task') void perform(request.task);
-  else current.abort();
+  else if (request.kind === 'cancel') current.abort();
 });
 
 async function setUp(given: WorkerSetup): Promise<void> {

@@ -26,7 +26,7 @@ import { endingSignals, exitCodes, type ExitCode } from '../exit.ts';
 import { textOptions, writeOut } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
 import { interruptedText, machinesOf, readFiles } from '../load/project/read-files.ts';
-import { runModule, type ProcessOptions } from '../load/processes/child-process.ts';
+import { runModule, type ProcessOptions } from '../load/processes/run-module.ts';
 import { runProcesses } from '../load/processes/process-jobs.ts';
 import { progressLine } from '../progress.ts';
 import { isFolderOrGlob, makesCharts, nothingIn, sourceFiles } from './source-files.ts';

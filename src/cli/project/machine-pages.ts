@@ -3,7 +3,7 @@ import { basename, dirname, extname, join, resolve } from 'node:path';
 import type { IndexedProtocol, MachinePage, PlannedFile } from 'faultline/docgen';
 import { processName, protocolId } from '../../check/machine/protocol-of-machine.ts';
 import { pathFrom } from '../../base/portable.ts';
-import { unguarded } from '../load/guard.ts';
+import { onCommandFiles } from '../load/guard.ts';
 import type { FileContents, FoundMachine } from '../load/project/file-contents.ts';
 import { machinesOf, type ProjectMachine } from '../load/project/read-files.ts';
 
@@ -153,7 +153,7 @@ export async function documentMachines(docs: MachineDocs): Promise<readonly Plan
   // Entry points of src do not import each other, so this uses the public name.
   const docgen = await import('faultline/docgen');
   const { folder, pages, indexed, isKnown, writes } = docs;
-  const present = unguarded(() => docgen.presentPages(folder));
+  const present = onCommandFiles(() => docgen.presentPages(folder));
   const files = new Map<string, string>();
   for (const page of pages) {
     const { name, source = '' } = page;
@@ -179,5 +179,5 @@ export async function documentMachines(docs: MachineDocs): Promise<readonly Plan
     present.filter(isReplaced).flatMap((one) => Object.entries(one.files)),
   );
   const all = new Map([...index, ...files]);
-  return unguarded(() => (writes ? docgen.writeFiles : docgen.planFiles)(folder, all, before));
+  return onCommandFiles(() => (writes ? docgen.writeFiles : docgen.planFiles)(folder, all, before));
 }

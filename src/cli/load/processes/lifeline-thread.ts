@@ -1,17 +1,27 @@
 /*
  * The thread that ties a child process to its parent, even while the child is in an endless loop. It reports the child's memory.
- * Once the parent is gone, also after `kill -9`, the report fails, and the thread kills its process.
+ * Once the parent is gone, also after `kill -9`, the report fails. The thread then removes the private folder, and kills its process.
  */
-import { writeSync } from 'node:fs';
-import { reportsFd } from './reports-fd.ts';
+import { rmSync, writeSync } from 'node:fs';
+import { workerData } from 'node:worker_threads';
+import { reportsFd } from './descriptors.ts';
 
 const reportEveryMs = 100;
+const privateFolder = workerData as string | undefined;
 
 setInterval(() => {
   try {
     writeSync(reportsFd, `${process.memoryUsage.rss()}\n`);
   } catch (error) {
     // The pipe is only full if the parent is busy.
-    if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') process.kill(process.pid, 'SIGKILL');
+    if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') end();
   }
 }, reportEveryMs);
+
+function end(): void {
+  try {
+    if (privateFolder !== undefined) rmSync(privateFolder, { recursive: true, force: true });
+  } finally {
+    process.kill(process.pid, 'SIGKILL');
+  }
+}

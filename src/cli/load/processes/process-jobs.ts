@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { residentMaxOf } from '../../../check/memory.ts';
 import { memoryText } from '../../../report/text-layout.ts';
-import type { ProcessOptions } from './child-process.ts';
+import type { ProcessOptions } from './run-module.ts';
 import { Pool, type PoolWorker } from './pool.ts';
 
 /** Runs one process, with these options. */

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { runModule, type ProcessOptions } from '../processes/child-process.ts';
+import { runModule, type ProcessOptions } from '../processes/run-module.ts';
 import { runProcesses, type ProcessLimits } from '../processes/process-jobs.ts';
 import { requireXStateOf } from '../xstate-version.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';

@@ -1,6 +1,6 @@
 import type { DeclaredTypes } from '../../../check/machine/declared-types.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
-import { runModule } from '../processes/child-process.ts';
+import { runModule } from '../processes/run-module.ts';
 
 /** Where the compiler finds a machine. */
 export interface TypesQuery {

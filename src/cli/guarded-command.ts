@@ -1,0 +1,24 @@
+// The program that `runGuardedCommand` starts: it runs a whole command in a guarded process.
+import './load/processes/guarded-child.ts';
+import { moduleUrl } from '../base/package-files.ts';
+import { endAtOnce, endingSignals, exitCodes } from './exit.ts';
+import { guard } from './load/guard.ts';
+import { forwardCommandFiles } from './load/processes/command-files.ts';
+
+guard.isSecondRun = process.argv.splice(2, 1)[0] === 'second-run';
+forwardCommandFiles();
+
+// A terminal sends Ctrl-C to both processes, and `kill` only reaches the parent. The parent handles a second signal.
+let isInterrupted = false;
+for (const name of endingSignals) {
+  process.on(name, () => {
+    const isHandled = isInterrupted || process.listenerCount(name) > 1;
+    isInterrupted = true;
+    if (!isHandled) endAtOnce(exitCodes.interrupted);
+  });
+}
+process.on('message', (message) => {
+  if (message === 'signal' && !isInterrupted) process.emit('SIGTERM');
+});
+
+await import(moduleUrl('cli/start'));
