@@ -23,8 +23,9 @@ import {
   withRepetition,
   type ParsedArgv,
 } from './options/parse-argv.ts';
-import { UnguardedFactoryError } from './load/factory-errors.ts';
-import { attemptText, reportAttempts } from './load/guard.ts';
+import { mayNeedFactory, UnguardedFactoryError } from './load/factories.ts';
+import type { GuardReason } from './load/processes/run-module.ts';
+import { attemptText, guard, reportAttempts } from './load/guard.ts';
 import { chooseXState, otherXStateText } from './load/xstate-version.ts';
 
 /** The command line of any command. */
@@ -66,15 +67,9 @@ export async function parseCommandLine(argv: readonly string[]): Promise<Chosen>
     run: async () => {
       try {
         await chooseXState();
-        const run = await command.load();
-        const code = await run(given);
-        await sayWhichXState(given);
-        return code;
+        return await runCommand(command, given);
       } catch (error) {
-        if (!(error instanceof UnguardedFactoryError) || needsNetwork(given))
-          throw refusalOf(error) ?? error;
-        const { runGuardedCommand } = await import('./load/processes/run-module.ts');
-        return await runGuardedCommand(argv, true);
+        throw refusalOf(error) ?? error;
       } finally {
         const { writeOut } = await import('./terminal.ts');
         reportAttempts((attempt) => writeOut(attemptText(attempt), process.stderr));
@@ -83,8 +78,25 @@ export async function parseCommandLine(argv: readonly string[]): Promise<Chosen>
   };
 }
 
-function needsNetwork({ command, written }: AnyInput): boolean {
-  return command === 'lab' || command === 'run' || written.cluster !== undefined;
+/** Runs a command here, or in a guarded process if it has to call a function of the user's to get a machine. */
+async function runCommand(command: Command, given: AnyInput): Promise<ExitCode> {
+  const { written, argv } = given;
+  const needsNetwork = ['lab', 'run'].includes(command.name) || written.cluster !== undefined;
+  const canMove = !guard.isOn && !needsNetwork;
+  const runGuarded = async (reason: GuardReason) =>
+    (await import('./load/processes/run-module.ts')).runGuardedCommand(argv, reason);
+  // `docs` guards itself, and `--watch` starts a command for each version of the file.
+  const isSingle = command.name !== 'docs' && !written.watch && given.arguments.length <= 1;
+  const spec = String(written.spec?.value ?? given.argument);
+  if (canMove && isSingle && mayNeedFactory(spec)) return runGuarded('factory');
+  try {
+    const code = await (await command.load())(given);
+    await sayWhichXState(given);
+    return code;
+  } catch (error) {
+    if (canMove && error instanceof UnguardedFactoryError) return runGuarded('second run');
+    throw error;
+  }
 }
 
 /** Ends a result with the version of XState, if it isn't that of the user's project. */

@@ -4,8 +4,12 @@ import { moduleUrl } from '../base/package-files.ts';
 import { endAtOnce, endingSignals, exitCodes } from './exit.ts';
 import { guard } from './load/guard.ts';
 import { forwardCommandFiles } from './load/processes/command-files.ts';
+import type { GuardReason } from './load/processes/run-module.ts';
 
-guard.isSecondRun = process.argv.splice(2, 1)[0] === 'second-run';
+const [reason] = process.argv.splice(2, 1) as [GuardReason];
+guard.guardsOnlyFiles = reason !== 'project';
+guard.isSecondRun = reason === 'second run';
+guard.isForFactory = reason !== 'project';
 forwardCommandFiles();
 
 // A terminal sends Ctrl-C to both processes, and `kill` only reaches the parent. The parent handles a second signal.
@@ -18,7 +22,10 @@ for (const name of endingSignals) {
   });
 }
 process.on('message', (message) => {
-  if (message === 'signal' && !isInterrupted) process.emit('SIGTERM');
+  if (message !== 'signal') return;
+  process.send!('ending');
+  if (!isInterrupted) process.emit('SIGTERM');
 });
+process.send!('started');
 
 await import(moduleUrl('cli/start'));

@@ -176,7 +176,7 @@ it('gives up on a client that retries a blocked connection forever', async () =>
   expect(project.read('docs/lamp.md')).toContain('# lamp');
 });
 
-it('runs the top level of one named file, but guards the function that makes its machine', async () => {
+it('guards the function that makes the machine of one named file, and the files that its top level opens', async () => {
   const project = scratchProject({
     ...data,
     'src/make.ts': `${imports.trimEnd()} const log = fs.openSync('import.log', 'w'); export function make() {
@@ -188,10 +188,7 @@ ${everything}
   const before = project.contents();
   const { code, stderr } = await project.run('check', 'src/make.ts', '--save', 'traces');
   expect([code, contacts], stderr).toEqual([0, 0]);
-  expect(project.contents('traces')).toEqual({
-    ...before,
-    'import.log': expect.stringMatching(/^\d+ $/) as unknown,
-  });
+  expect(project.contents('traces')).toEqual(before);
   expect(blockedLines(stderr, 'src/make.ts')).toEqual(allLines);
 });
 

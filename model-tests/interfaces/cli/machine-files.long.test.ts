@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { faultline } from './support/faultline.ts';
 import { warmFaultline } from './support/warm.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-files-'));
@@ -98,7 +99,11 @@ for (const [name, text] of Object.entries(files)) {
 }
 
 async function check(file: string) {
-  const { code, stdout, stderr } = await warmFaultline(['check', file, '--verbose'], {
+  // A function that makes a machine is called in another process, which needs real streams.
+  const run = ['function.ts', 'dice.ts', 'options.ts', 'needy.ts'].includes(file)
+    ? faultline
+    : warmFaultline;
+  const { code, stdout, stderr } = await run(['check', file, '--verbose'], {
     cwd: folder,
   });
   return { code, says: (stdout + stderr).replaceAll(/\s+/g, ' ') };

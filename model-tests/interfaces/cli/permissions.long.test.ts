@@ -1,3 +1,4 @@
+import type { ChildProcess } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, it } from 'vitest';
@@ -69,35 +70,58 @@ it('leaves a guarded file no right but its private folder, and removes that fold
       export const door = createMachine({ id: 'door', initial: 'none', states: { [granted.join() || 'none']: { type: 'final' } } });`,
   });
   mkdirSync(project.at('tmp'));
-  const options = { cwd: project.at('.'), env: { TMPDIR: project.at('tmp') } };
+  const options = { cwd: project.at('.'), env: { TMPDIR: 'tmp' } };
   const { code, stderr } = await faultline(['docs', 'src'], options);
   expect(code, stderr).toBe(0);
   expect(project.read('docs/door.md')).toContain('`none`');
+  expect(stderr).not.toContain('faultline-');
   expect(readdirSync(project.at('tmp'))).toEqual(['node-compile-cache']);
 });
 
 describe('a single file whose function makes the machine', () => {
   const counter = (action: string) => `${imports}console.log('loading');
-    fs.appendFileSync('loads.log', 'x');
     export function make() {
       return createMachine({ id: 'counter', context: { count: 0 }, on: { add: { actions: assign(({ context }) => ${action}) } } });
     }`;
   const project = scratchProject({
     'finite.ts': counter('({ count: (context.count + 1) % 3 })'),
+    'by-program.ts': `import { execSync } from 'node:child_process';
+      ${counter('({ count: context.count < max ? context.count + 1 : context.none.count })')}
+      const max = Number(execSync('echo 2'));`,
+    'reexported.ts': "export { make } from './by-program.ts';",
+    'stuck.ts': counter(
+      '{ if (context.count === 3) for (;;); return { count: context.count + 1 }; }',
+    ),
     'endless.ts': counter('({ count: context.count + 1 })'),
   });
 
-  it('shows its top level once, and still gets its coverage saved', async () => {
-    const words = ['walk', 'finite.ts', '--coverage', 'runs.ndjson'];
-    const { stderr } = await project.run(...words);
-    expect(project.read('loads.log')).toBe('x');
-    expect(stderr.match(/loading|Blocked/g)).toEqual(['loading']);
-    expect(project.read('runs.ndjson')).toContain('counter');
+  it.each(['by-program.ts', 'reexported.ts'])(
+    'gets the answer of a program that %s starts at its top level',
+    async (file) => {
+      const { code, stdout, stderr } = await project.run('check', file);
+      expect(code, stderr).toBe(1);
+      expect(stdout).toContain('add → add → add\n');
+      expect(stderr.match(/loading|Blocked/g)).toEqual(['loading']);
+    },
+  );
+
+  it('ends at a signal, even if a step never returns', async () => {
+    const onStderr = (_: string, child: ChildProcess) =>
+      void setTimeout(() => child.kill('SIGINT'), 500);
+    const { code } = await faultline(['check', 'stuck.ts'], { cwd: project.at('.'), onStderr });
+    expect(code).toBe(130);
+  });
+
+  it('is no violation if Node refuses a preloaded module', async () => {
+    project.write('preload.cjs', "require('fs').appendFileSync('started.log', 'x');");
+    const env = { NODE_OPTIONS: '--require ./preload.cjs' };
+    const { code } = await faultline(['check', 'finite.ts'], { cwd: project.at('.'), env });
+    expect(code).toBe(2);
   });
 
   it('is drawn into a file', async () => {
     const { code, stderr } = await project.run('draw', 'finite.ts', '--out', 'counter.svg');
-    expect(code, stderr).toBe(0);
+    expect([code, stderr]).toEqual([0, 'loading\n']);
     expect(project.read('counter.svg')).toContain('<svg');
   });
 

@@ -12,7 +12,7 @@ import { memoryOptions, refuse, residentLimit, type CommandRun } from '../option
 import { exitCodes, type ExitCode } from '../exit.ts';
 import { progressLine } from '../progress.ts';
 import { guard, onCommandFiles } from '../load/guard.ts';
-import type { FoundSpec } from '../load/specs.ts';
+import { bundledNames, type FoundSpec } from '../load/specs.ts';
 import { withCharts } from '../project/chart-sections.ts';
 import { checkApart, argvFor } from '../project/check-project.ts';
 import { docsSources, isOneProtocol, sameId, type DocsSources } from '../project/docs-sources.ts';
@@ -37,8 +37,9 @@ const defaultLimits = { statesMax: 200_000, mutationStatesMax: 5_000_000, search
 
 /** `faultline docs`. */
 export const docsCommand: CommandRun<DocsInput> = (given) => {
-  if (guard.isOn || isOneProtocol(given.arguments)) return document(given);
-  return runGuardedCommand(given.argv, false);
+  const isBundled = given.arguments.every((name) => bundledNames().includes(name));
+  if (guard.isOn || isBundled || isOneProtocol(given.arguments)) return document(given);
+  return runGuardedCommand(given.argv, 'project');
 };
 
 async function document(given: DocsInput): Promise<ExitCode> {

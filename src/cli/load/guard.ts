@@ -1,6 +1,7 @@
 // The guard keeps the user's code from changing anything, and collects what it tried. Node's permission model is the
 // guarantee: see processes/permissions.ts. The stubs in guarded-files.ts and guarded-system.ts only let such code go on.
 import { cannotWrite } from '../../base/errors.ts';
+import { dropSystemPermissions } from './processes/permissions.ts';
 
 /** Something that guarded code tried to do. */
 export interface BlockedAttempt {
@@ -18,6 +19,15 @@ export interface BlockedAttempt {
 export const guard = {
   /** Whether the process runs under the permission model. */
   isOn: false,
+  /** Whether it does so to call the factory of a single file. Unlike in a worker, that file's top level may use the system. */
+  isForFactory: false,
+  /**
+   * Whether only files are guarded so far. The top level of a single file may start processes and use the network, because
+   * its machine may depend on their answers. That ends before Faultline calls a function of the file.
+   */
+  guardsOnlyFiles: false,
+  /** Whether the top level has used that freedom, so that a guarded copy of the file would differ. */
+  hasUsedSystem: false,
   /** Whether the parent process has already run the top level of the user's file, and has shown its output. */
   isSecondRun: false,
 };
@@ -55,8 +65,10 @@ export function writing<Result>(path: string, write: () => Result): Result {
   }
 }
 
-/** Calls a function of the user's that makes a machine. */
+/** Calls a function of the user's that makes a machine. From then on, all side effects are blocked. */
 export function callFactory<Result>(call: () => Result): Result {
+  if (guard.guardsOnlyFiles) dropSystemPermissions();
+  guard.guardsOnlyFiles = false;
   return withFlag('factory', call);
 }
 

@@ -37,7 +37,7 @@ export function noteAttempt(kind: BlockedAttempt['kind'], action: string): void 
   const [, file, line] = /^ \((.*):(\d+):\d+\)$/.exec(errorPlace(new Error())) ?? [];
   // A copy of the file repeats what the file itself has tried.
   if (file?.includes(copyFolder) === true) return;
-  if (guard.isSecondRun && isLoading()) return;
+  if (guard.isSecondRun && kind === 'file' && isLoading()) return;
   const loaded = near(resolve(loadedPath()));
   const place = file === undefined ? loaded : `${file}:${line}`;
   addAttempt({ place, kind, action, ...(file !== undefined && file !== loaded && { loaded }) });

@@ -14,9 +14,9 @@ import { standIn } from '../../check/machine/stand-in.ts';
 import { clocksStandStill } from '../../protocol/without-clock.ts';
 import { near } from '../failure.ts';
 import { guard, isInFactory, isStubbed, type BlockedAttempt } from './guard.ts';
-import { callBack, intercept, noteAttempt } from './guarded-calls.ts';
+import { callBack, intercept, noteAttempt, type Replacement } from './guarded-calls.ts';
 import { noteFailedAttempt } from './interference.ts';
-import { dropStartupPermissions } from './processes/permissions.ts';
+import { dropCachePermission, dropSystemPermissions } from './processes/permissions.ts';
 
 let installed: Promise<void> | undefined;
 
@@ -31,7 +31,8 @@ export async function installGuard(): Promise<void> {
 async function install(): Promise<void> {
   // This starts the process of esbuild while that is possible. The first build reports a failure.
   void (async () => transform(''))().catch(() => undefined);
-  dropStartupPermissions();
+  dropCachePermission();
+  if (!guard.guardsOnlyFiles) dropSystemPermissions();
   const { guardFiles, guardOpenFiles } = await import('./guarded-files.ts');
   await guardOpenFiles();
   guardFiles();
@@ -47,7 +48,7 @@ type Refusal = readonly [BlockedAttempt['kind'], action: (resource: string) => s
 
 /** How to report a call that Node has refused, by the name of its diagnostics channel. */
 const refusals: Readonly<Record<string, Refusal>> = {
-  fs: ['file', (path) => (path === '' ? 'change files' : `write "${near(resolve(path))}"`)],
+  fs: ['file', (path) => (path ? `write "${near(resolve(path)) || '.'}"` : 'change files')],
   net: ['network', (address) => (address === '' ? 'use the network' : `reach "${address}"`)],
   child: ['process', (program) => `start "${program}"`],
   worker: ['process', () => 'start a thread'],
@@ -59,11 +60,21 @@ const refusals: Readonly<Record<string, Refusal>> = {
 function reportRefusals(): void {
   for (const [name, [kind, action]] of Object.entries(refusals)) {
     subscribe(`node:permission-model:${name}`, (refused) => {
-      if (!isStubbed()) return;
+      const { resource, drop } = refused as { readonly resource: string; readonly drop?: true };
+      if (!isStubbed() || drop) return;
       noteFailedAttempt();
-      noteAttempt(kind, action((refused as { readonly resource: string }).resource));
+      noteAttempt(kind, action(resource));
     });
   }
+}
+
+/** Replaces a function for guarded code, unless only files are guarded so far. */
+function interceptSystem(owner: object, name: string, replacement: Replacement): void {
+  intercept(owner, name, (given, original, self) => {
+    if (!guard.guardsOnlyFiles) return replacement(given, original, self);
+    guard.hasUsedSystem = true;
+    return original(...given);
+  });
 }
 
 function blocked(action: string): Error {
@@ -75,24 +86,28 @@ function blocked(action: string): Error {
 function guardProcesses(): void {
   const note = (program: unknown) => noteAttempt('process', `start "${String(program)}"`);
   // `spawn`, `exec`, `execFile`, `fork` and `cluster` all come here.
-  intercept(childProcess.ChildProcess.prototype, 'spawn', ([options], _, child: ChildProcess) => {
-    const { file, args = [] } = options as { file: string; args?: readonly string[] };
-    const program = args[1] === '-c' ? args[2] : file;
-    note(program);
-    const stdio = [new PassThrough(), new PassThrough().end(), new PassThrough().end()];
-    const [stdin, stdout, stderr] = stdio;
-    Object.assign(child, { stdio, stdin, stdout, stderr, send: () => false, kill: () => false });
-    setImmediate(() => child.emit('error', blocked(`start "${program}"`)));
-    setImmediate(() => child.emit('close', 1, null));
-  });
+  interceptSystem(
+    childProcess.ChildProcess.prototype,
+    'spawn',
+    ([options], _, child: ChildProcess) => {
+      const { file, args = [] } = options as { file: string; args?: readonly string[] };
+      const program = args[1] === '-c' ? args[2] : file;
+      note(program);
+      const stdio = [new PassThrough(), new PassThrough().end(), new PassThrough().end()];
+      const [stdin, stdout, stderr] = stdio;
+      Object.assign(child, { stdio, stdin, stdout, stderr, send: () => false, kill: () => false });
+      setImmediate(() => child.emit('error', blocked(`start "${program}"`)));
+      setImmediate(() => child.emit('close', 1, null));
+    },
+  );
   const noOutput = (given: readonly unknown[]) => {
     note(given[0]);
     const encodings = given.map((one) => (one as { encoding?: string } | undefined)?.encoding);
     return encodings.some((name) => Buffer.isEncoding(name ?? '')) ? '' : Buffer.alloc(0);
   };
-  intercept(childProcess, 'execSync', noOutput);
-  intercept(childProcess, 'execFileSync', noOutput);
-  intercept(childProcess, 'spawnSync', (given) => {
+  interceptSystem(childProcess, 'execSync', noOutput);
+  interceptSystem(childProcess, 'execFileSync', noOutput);
+  interceptSystem(childProcess, 'spawnSync', (given) => {
     const stdout = noOutput(given);
     return {
       pid: 0,
@@ -104,7 +119,7 @@ function guardProcesses(): void {
     };
   });
   // The permission model doesn't cover signals.
-  intercept(process, 'kill', ([pid, signal], kill) => {
+  interceptSystem(process, 'kill', ([pid, signal], kill) => {
     if (pid === process.pid || signal === 0) return kill(pid, signal);
     noteAttempt('process', `send a signal to process ${String(pid)}`);
     return true;
@@ -113,7 +128,7 @@ function guardProcesses(): void {
 
 function guardThreads(): void {
   const action = 'start a thread';
-  intercept(threads, 'Worker', () => {
+  interceptSystem(threads, 'Worker', () => {
     noteAttempt('process', action);
     const ignore = () => undefined;
     const worker = Object.assign(new EventEmitter(), {
@@ -129,12 +144,12 @@ function guardThreads(): void {
     setImmediate(() => worker.emit('error', blocked(action)));
     return worker;
   });
-  intercept(nodeModule, 'register', () => noteAttempt('process', action));
+  interceptSystem(nodeModule, 'register', () => noteAttempt('process', action));
 }
 
 /** TLS, HTTP, HTTP/2, `fetch` and `WebSocket` all use the sockets of `node:net`. */
 function guardSockets(): void {
-  intercept(net.Socket.prototype, 'connect', (given, _, socket: net.Socket) => {
+  interceptSystem(net.Socket.prototype, 'connect', (given, _, socket: net.Socket) => {
     const action = `connect to "${addressIn(given.flat())}"`;
     noteAttempt('network', action);
     // While a socket connects, it keeps what is written to it.
@@ -147,7 +162,7 @@ function guardSockets(): void {
     [dgram.Socket.prototype, 'bind', 'listening'],
     [dgram.Socket.prototype, 'connect', 'connect'],
   ] as const) {
-    intercept(prototype, name, (given, _, self: EventEmitter) => {
+    interceptSystem(prototype, name, (given, _, self: EventEmitter) => {
       noteAttempt('network', name === 'connect' ? 'send a datagram' : 'listen for connections');
       Reflect.set(self, 'address', () => ({ address: '127.0.0.1', family: 'IPv4', port: 0 }));
       setImmediate(() => self.emit(event));
@@ -155,7 +170,7 @@ function guardSockets(): void {
       return self;
     });
   }
-  intercept(dgram.Socket.prototype, 'send', (given) => {
+  interceptSystem(dgram.Socket.prototype, 'send', (given) => {
     noteAttempt('network', 'send a datagram');
     callBack(given, null, 0);
   });
@@ -171,7 +186,7 @@ function addressIn([first, second]: readonly unknown[]): string {
 
 /** Native code can do anything, so an addon becomes a stub. A step that needs it isn't explored. */
 function guardAddons(): void {
-  intercept(process, 'dlopen', ([module, path]) => {
+  interceptSystem(process, 'dlopen', ([module, path]) => {
     const name = basename(String(path));
     noteAttempt('addon', `load the native addon "${name}"`);
     const exports = standIn(name, () => isInFactory() || !clocksStandStill());

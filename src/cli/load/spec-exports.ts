@@ -14,7 +14,7 @@ import {
 import { protocolOfMachine } from '../../check/machine/protocol-of-machine.ts';
 import { refuseRenamedKeys, requireXState5 } from '../../engine/statechart/xstate4.ts';
 import { callFactory, guard } from './guard.ts';
-import { exportMachineFix, UnguardedFactoryError } from './factory-errors.ts';
+import { exportMachineFix, UnguardedFactoryError } from './factories.ts';
 import type { Exports } from './import-file.ts';
 import { runsXState4 } from './xstate-version.ts';
 

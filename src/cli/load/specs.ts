@@ -6,6 +6,7 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import { guard } from './guard.ts';
 import type { Exports } from './import-file.ts';
 import type { SharedVariables } from '../../testing/closures/shared-variables.ts';
 import { compareLessons, isLesson, type Lesson } from '../../traces/lessons/lesson.ts';
@@ -94,6 +95,7 @@ export async function findSpec(
   protocol = found.protocol;
   const { bundledCode, importCopy, scopes } = await import('./import-file.ts');
   const { SharedVariables } = await import('../../testing/closures/shared-variables.ts');
+  if (guard.hasUsedSystem) return { ...found, variables: new SharedVariables() };
   // What was generated for the machine doesn't have to be found again.
   const known = protocol.machine?.assumed ?? {};
   const all = {

@@ -41,7 +41,7 @@ export function withPool<Progress, Task, Result>(
     const setup = {
       service,
       memoryMax: given.options.memoryMax,
-      isGuarded: guard.isOn,
+      isGuarded: guard.isOn && !guard.isForFactory,
       startedMs: performance.timeOrigin,
     };
     const exits: Promise<void>[] = [];
@@ -89,8 +89,7 @@ function startWorker<Task>(
       if (event.kind === 'message') onReply(event.message as WorkerReply);
       if (event.kind === 'memory') worker.bytes = event.bytes;
       // What this process is allowed to do has happened here, so it isn't reported as blocked.
-      if (event.kind === 'attempt' && setup.isGuarded && !guard.isSecondRun)
-        addAttempt(event.attempt);
+      if (event.kind === 'attempt' && setup.isGuarded) addAttempt(event.attempt);
       if (event.kind !== 'end') return;
       worker.state = 'dead';
       answer?.(undefined);

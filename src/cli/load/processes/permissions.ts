@@ -1,13 +1,22 @@
 /** What Node's permission model allows in a process that runs the user's code. */
 import { enableCompileCache, getCompileCacheDir } from 'node:module';
-import { dirname } from 'node:path';
+import { resolve } from 'node:path';
+
+const systemFlags = [
+  ...['net', 'addons', 'ffi', 'wasi'].map((scope) => `--allow-${scope}`),
+  '--disable-warning=ExperimentalWarning',
+];
 
 /**
  * The options of `node` for a guarded process.
  *
  * @param privateFolder - The only folder in which the user's code may write.
+ * @param guardsOnlyFiles - Whether it may use the network and native code until {@link dropSystemPermissions}.
  */
-export function permissionFlags(privateFolder: string | undefined): readonly string[] {
+export function permissionFlags(
+  privateFolder: string | undefined,
+  guardsOnlyFiles = false,
+): readonly string[] {
   const writable = [privateFolder, compileCacheFolder()].filter((path) => path !== undefined);
   return [
     '--permission',
@@ -15,9 +24,10 @@ export function permissionFlags(privateFolder: string | undefined): readonly str
     ...writable.map((folder) => `--allow-fs-write=${folder}`),
     // The checker reads the variables of closures.
     '--allow-inspector',
-    // These start esbuild and the lifeline thread, and end with `dropStartupPermissions`.
+    // These start esbuild and the lifeline thread, and end with `dropSystemPermissions`.
     '--allow-child-process',
     '--allow-worker',
+    ...(guardsOnlyFiles ? systemFlags : []),
     '--disable-warning=SecurityWarning',
   ];
 }
@@ -26,13 +36,17 @@ export function permissionFlags(privateFolder: string | undefined): readonly str
 export function compileCacheFolder(): string | undefined {
   enableCompileCache();
   const ofThisVersion = getCompileCacheDir();
-  return ofThisVersion && dirname(ofThisVersion);
+  return ofThisVersion && resolve(ofThisVersion, '..');
 }
 
-/** Gives up for good what only the start of a guarded process needs. Call this before any code of the user's runs. */
-export function dropStartupPermissions(): void {
+/** Gives up the right to write to Node's cache. Node has opened that cache at the start, and goes on using it. */
+export function dropCachePermission(): void {
   const cache = compileCacheFolder();
   if (cache !== undefined) process.permission.drop('fs.write', cache);
-  process.permission.drop('child');
-  process.permission.drop('worker');
+}
+
+/** Gives up for good the rights to start processes and threads, to use the network, and to run native code. */
+export function dropSystemPermissions(): void {
+  for (const scope of ['child', 'worker', 'net', 'addon', 'ffi', 'wasi'])
+    process.permission.drop(scope);
 }

@@ -58,41 +58,48 @@ export async function runModule(
   return { ...end, message };
 }
 
-/** An interrupted command is killed after this time. It may have to save a checkpoint first. */
-const commandEndMaxMs = 10_000;
+/**
+ * Why a command runs in a guarded process: it loads the files of a `project`, or a single file whose `factory` it may call.
+ * In a `second run`, it has met such a function only after it had run the top level of the file.
+ */
+export type GuardReason = 'project' | 'factory' | 'second run';
 
 /**
  * Runs a command line in a guarded process, which uses this one's terminal. This process then only starts processes and
  * writes files for it.
- *
- * @param isSecondRun - Whether this process has already run the top level of the user's file.
  */
 export async function runGuardedCommand(
   argv: readonly string[],
-  isSecondRun: boolean,
+  reason: GuardReason,
 ): Promise<ExitCode> {
   const ending = Promise.withResolvers<ModuleEnd>();
+  let hasStarted = false;
+  let killing: NodeJS.Timeout | undefined;
   const child = startModule(
     {
       module: 'cli/guarded-command',
-      argv: [isSecondRun ? 'second-run' : 'first-run', ...argv],
+      argv: [reason, ...argv],
       output: 'command',
+      guardsOnlyFiles: reason !== 'project',
       serialization: 'advanced',
     },
     (event) => {
+      if (event.kind === 'message' && event.message === 'started') hasStarted = true;
+      if (event.kind === 'message' && event.message === 'ending') clearTimeout(killing);
       if (event.kind === 'attempt') addAttempt(event.attempt);
       if (event.kind === 'end') ending.resolve(event);
     },
   );
-  let isInterrupted = false;
   const interrupt = () => {
-    if (isInterrupted) child.kill();
-    isInterrupted = true;
+    if (killing !== undefined) child.kill();
+    // A child that is stuck in the user's code can't answer.
+    killing = setTimeout(child.kill, reportingMaxMs).unref();
     child.send('signal');
-    setTimeout(child.kill, commandEndMaxMs).unref();
   };
   for (const name of endingSignals) process.on(name, interrupt);
   const { code, error } = await ending.promise;
   if (error !== undefined) throw error;
-  return (code as ExitCode | null) ?? (isInterrupted ? exitCodes.interrupted : exitCodes.refused);
+  // If Node itself fails, as for an error in a module of `NODE_OPTIONS`, its exit code 1 would mean "violated".
+  if (code !== null && hasStarted) return code as ExitCode;
+  return killing === undefined ? exitCodes.refused : exitCodes.interrupted;
 }

@@ -5,6 +5,7 @@
  */
 import { fork, type ChildProcess, type ForkOptions } from 'node:child_process';
 import { rmSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Duplex, Readable } from 'node:stream';
 import { modulePath, type AddressedModule } from '../../../base/package-files.ts';
@@ -22,6 +23,8 @@ export interface ModuleRequest extends Pick<ForkOptions, 'timeout' | 'serializat
   readonly input?: string | undefined;
   /** A `command` takes over the terminal, and may write the command's files. */
   readonly output: 'collected' | 'ignored' | 'command';
+  /** See `guard.guardsOnlyFiles`. */
+  readonly guardsOnlyFiles?: boolean;
 }
 
 /** What a process reports. `memory` comes several times a second, and `end` comes last. */
@@ -51,7 +54,11 @@ export interface RunningModule {
 
 type Listener = (event: ModuleEvent) => void;
 
-/** Starts a module in a guarded process. */
+/**
+ * Starts a module in a guarded process.
+ *
+ * @throws FaultlineError `FL604` if its private folder can't be created.
+ */
 export function startModule(request: ModuleRequest, onEvent: Listener): RunningModule {
   return guard.isOn ? startThroughParent(request, onEvent) : startHere(request, onEvent);
 }
@@ -61,7 +68,7 @@ const cleanups = new Set<() => void>();
 process.on('exit', () => cleanups.forEach((cleanUp) => cleanUp()));
 
 function startHere(request: ModuleRequest, onEvent: Listener): RunningModule {
-  const folder = makePrivateFolder();
+  const folder = makePrivateFolder(request);
   const child = forkGuarded(request, folder);
   const running: RunningModule = {
     send: (message) => void (child.connected && child.send(message, () => undefined)),
@@ -96,12 +103,13 @@ function startHere(request: ModuleRequest, onEvent: Listener): RunningModule {
   return running;
 }
 
-function makePrivateFolder(): string | undefined {
+function makePrivateFolder({ module }: ModuleRequest): string | undefined {
   try {
-    return temporaryFolder('faultline-private-');
-  } catch {
-    // A bundled spec needs no such folder. For a user's file, the child reports the same error.
-    return undefined;
+    return resolve(temporaryFolder('faultline-private-'));
+  } catch (error) {
+    // A worker of the pool needs no such folder for a bundled spec.
+    if (module === 'cli/pool/worker') return undefined;
+    throw error;
   }
 }
 
@@ -115,7 +123,7 @@ function forkGuarded(request: ModuleRequest, folder: string | undefined): ChildP
   };
   const temporary = folder && { TMPDIR: folder, TEMP: folder, FAULTLINE_PRIVATE_FOLDER: folder };
   return fork(modulePath(module), argv, {
-    execArgv: [...process.execArgv, ...permissionFlags(folder)],
+    execArgv: [...process.execArgv, ...permissionFlags(folder, request.guardsOnlyFiles)],
     env: { ...process.env, ...temporary, NODE_COMPILE_CACHE: compileCacheFolder() },
     stdio: stdio[output],
     killSignal: 'SIGKILL',

@@ -31,7 +31,8 @@ async function readFile(path: string, options: ProcessOptions): Promise<FileCont
   });
   if (message === undefined && options.signal?.aborted === true) return failed(interruptedText);
   if (message === undefined) {
-    return failed(/^\[FL\d+\][^]*/m.exec(stderr)?.[0].trim() ?? 'The file never finishes loading.');
+    const problem = /^\[FL\d+\][^]*/m.exec(stderr) ?? /^\w*Error\b.*/m.exec(stderr);
+    return failed(problem?.[0].trim() ?? 'The file never finishes loading.');
   }
   const contents = message as FileContents;
   if (contents.machines.length > 0) requireXStateOf(resolve(path));
