@@ -89,6 +89,8 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   depthMax: true,
   budgets: true,
   eventsMax: true,
+  copiesMax: true,
+  sampledAfterMs: true,
   bytesMax: true,
   timeMax: true,
   only: true,

@@ -1,11 +1,11 @@
 /** Runs a check on several computers. The search itself is in `searches/cluster/`. */
+import { listBudgets, noteExceeded } from '../protocol/budgets.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { finishedSearch } from '../searches/sliced-search.ts';
 import { portablePolicies } from './schedule/portable-policies.ts';
 import { plainPolicy } from './schedule/policies/plain.ts';
 import { runSchedule } from './schedule/schedule.ts';
-import { entriesOf } from './outcome-entries.ts';
 import { withPauses } from './given-options.ts';
 import { runCheck } from './plan.ts';
 import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
@@ -33,12 +33,14 @@ export async function checkTogether(
 /** The search of {@link checkTogether}. */
 export async function searchTogether(model: Model, options: ClusterOptions): Promise<CheckOutcome> {
   const probed = withProbedHorizon(withBudgets(model, options.budgets));
+  // Another process of the cluster may be the only one to meet a step beyond a budget.
+  for (const budget of listBudgets(probed.budgets)) noteExceeded(probed.budgets!, budget);
   const run = new ClusterRun(probed, withAids(options));
   await run.run();
   const outcome = run.outcome();
-  // If the user has declared a horizon, the cluster's search up to that horizon is the whole check.
-  if (model.time.horizon !== undefined) return { ...outcome, ledger: entriesOf(outcome, 'plain') };
-  if (probed.time.horizon === undefined || outcome.ending === 'interrupted') return outcome;
+  // Unless Faultline has chosen the horizon, the cluster's search is the whole check.
+  if (model.time.horizon === probed.time.horizon || outcome.ending === 'interrupted')
+    return outcome;
   // The model reads the clock, so further searches must cover the time beyond the horizon. Each process of the cluster
   // runs these by itself, so that all reach the same verdict.
   return runSchedule(

@@ -6,6 +6,7 @@ import type { SpecCoverage } from '../searches/exercised-parts.ts';
 import {
   worstViolation,
   type PropertyResult,
+  type Scope,
   type SearchResult,
   type Verdict,
 } from '../engine/verdict/verdict.ts';
@@ -13,9 +14,12 @@ import type { MachineFindings } from './machine/finding.ts';
 import { declaredOf, notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AuditedOutcome } from './audit-outcome.ts';
-import { ledgerOf } from './outcome-entries.ts';
+import { isDeclared } from './declared-bounds.ts';
+import { fixedSourcesOf } from './machine/machine-policy.ts';
+import { offerOf } from './offer.ts';
+import { ledgerOf, scopeOfSearch } from './outcome-entries.ts';
 import { whySkipping } from './hard-histories.ts';
-import { resultsFrom } from './ledger.ts';
+import { declaredIn, resultsFrom } from './ledger.ts';
 import { isCutShort, unknownCoverage } from '../searches/outcome.ts';
 import type { FindingOptions } from '../searches/options.ts';
 import type { CheckResult, CheckOutcome } from './result.ts';
@@ -40,21 +44,26 @@ export function conclude(
     ...found
   } = outcome;
   const { assumed, machine } = audited;
-  const properties = resultsFrom(withoutSkipped(outcome), outcome.model).map((own) => {
+  const entries = withoutSkipped(outcome);
+  const properties = resultsFrom(entries, outcome.model).map((own) => {
     const result = hasMoreFaults(outcome)
       ? withFewFaults(own, outcome.faultLevels!.earlier.length)
-      : own;
+      : machine === undefined
+        ? own
+        : asTested(own, outcome);
     const { missing, constants } =
       audited.properties.find(({ name }) => name === result.name) ?? {};
     return { ...result, ...(missing && { missing }), ...(constants && { constants }) };
   });
-  const verdict = verdictOf({ ...outcome, properties, machine }, options);
-  // A check that was cut short is `unknown` unless it is violated. The unvisited states could still show an error in a
-  // chart, or that the search has merged states that differ.
-  const isUnfinished = machine === undefined && isCutShort(outcome.ending);
+  const { verdict, offer } = verdictAndOffer(
+    { ...outcome, properties, machine },
+    declaredIn(entries),
+    options,
+  );
   const fields = {
     ...found,
-    verdict: isUnfinished && verdict !== 'violated' ? 'unknown' : verdict,
+    verdict,
+    ...(offer && { offer }),
     properties,
     assumed,
     ...(audited.doubts.length > 0 && { audited: audited.doubts }),
@@ -63,12 +72,51 @@ export function conclude(
   return withCoverage(fields, measureCoverage);
 }
 
-/** The verdicts of an outcome without its audits and its coverage, for a caller that checks many models. */
-export function verdictsOf(outcome: CheckOutcome): SearchResult & { readonly verdict: Verdict } {
+/**
+ * The verdict of a check. If only bounds that the user hasn't declared keep it from passing, it is `unknown`, and offers
+ * these bounds.
+ */
+function verdictAndOffer(
+  outcome: CheckOutcome,
+  declared: Scope,
+  options: FindingOptions,
+): Pick<CheckResult, 'verdict' | 'offer'> {
+  const properties = outcome.properties.map(withScopeAccepted);
+  const verdict = verdictOf({ ...outcome, properties }, options);
+  if (outcome.machine !== undefined || verdict === 'violated') return { verdict };
+  // The states that a check has left unvisited could still show an error in a chart, or that the search has merged
+  // states that differ.
+  if (isCutShort(outcome.ending)) return { verdict: 'unknown' };
+  if (verdict !== 'holds in bounds') return { verdict };
+  const own = properties.flatMap(({ verdict, scope }) =>
+    verdict === 'holds in bounds' ? scope! : [],
+  );
+  const scopes = (own.length > 0 ? own : [scopeOfSearch(outcome)]).map(
+    ({ faults: _, ...scope }) => scope,
+  );
+  if (scopes.every((scope) => isDeclared(scope, declared))) return { verdict };
+  const offer = offerOf(outcome, scopes, declared);
+  return { verdict: 'unknown', ...(offer && { offer }) };
+}
+
+/** The result of a property, if the user accepted the bounds within which it has no counterexample. */
+function withScopeAccepted(result: PropertyResult): PropertyResult {
+  const isCovered = result.verdict === 'unknown' && result.scope !== undefined;
+  return isCovered ? { ...result, verdict: 'holds in bounds' } : result;
+}
+
+/**
+ * The verdicts of an outcome without its audits and its coverage, for `mutate`. That command compares models within the
+ * same bounds, so it accepts those that Faultline has chosen.
+ */
+export function verdictsOf(
+  outcome: CheckOutcome,
+): SearchResult & Pick<CheckResult, 'verdict' | 'offer'> {
   const { properties, assumed, isBounded } = outcome;
   const bare = { ...outcome, measureCoverage: unknownCoverage };
   const { coverage: _, ...result } = conclude(bare, { properties, assumed, doubts: [] }, {});
-  return { ...result, isBounded };
+  const verdict = result.offer === undefined ? result.verdict : 'holds in bounds';
+  return { ...result, verdict, properties: result.properties.map(withScopeAccepted), isBounded };
 }
 
 /** Adds the getter `coverage`. It is a separate function, so that the getter's closure keeps nothing else in memory. */
@@ -107,7 +155,8 @@ function withoutSkipped(outcome: CheckOutcome): Ledger {
 function withFewFaults({ scope, ...result }: PropertyResult, faults: number): PropertyResult {
   if (result.trace !== undefined) return result;
   if (showsWitness(result.kind) || scope === undefined) return { ...result, verdict: 'unknown' };
-  return { ...result, verdict: 'holds in bounds', scope: { ...scope, faults } };
+  const verdict = result.verdict === 'unknown' ? 'unknown' : 'holds in bounds';
+  return { ...result, verdict, scope: { ...scope, faults } };
 }
 
 function verdictOf(outcome: CheckOutcome, { ignored }: FindingOptions): Verdict {
@@ -163,8 +212,8 @@ export function verdictOnProperties({
 }
 
 /**
- * The verdict on a single machine. Many machines have more states than a quick check can visit, or infinitely many. If
- * such a check ends at `statesMax`, it has tried every path up to some length, so the verdict is `holds in bounds`.
+ * The verdict on a single machine. Its check is a test: if it finds nothing without a proof, as when it ends at
+ * `statesMax`, the verdict is `no violation found`.
  */
 function verdictOnMachine(
   outcome: CheckOutcome,
@@ -176,5 +225,22 @@ function verdictOnMachine(
   if (isRefuted || findings.some(({ severity }) => severity === 'error')) return 'violated';
   const isStoppedAtStart = distinctStates === 1 && !measureCoverage().complete;
   if (isStoppedAtStart || findings.some(({ kind }) => kind === 'notExplored')) return 'unknown';
-  return ending === 'statesMax' ? 'holds in bounds' : ofProperties;
+  const isPassed = ending === 'statesMax' || ofProperties.startsWith('holds');
+  if (!isPassed) return ofProperties;
+  return ofProperties === 'holds' && !isSampled(outcome) ? 'holds' : 'no violation found';
+}
+
+/** The result of a property of a single machine, which only holds with a proof. */
+function asTested(result: PropertyResult, outcome: CheckOutcome): PropertyResult {
+  const isProved = result.verdict === 'holds' && !isSampled(outcome);
+  const isPassed = result.scope !== undefined && result.verdict !== 'violated';
+  return isPassed && !isProved ? { ...result, verdict: 'no violation found' } : result;
+}
+
+/** Whether the check of a single machine has ended early, or has only tried examples of some values. */
+function isSampled({ model, ending }: CheckOutcome): boolean {
+  const { assumed, guessedTypes } = model.protocol.machine!;
+  const { events = [], input, actors = {} } = assumed;
+  const examples = [...events, ...Object.keys(actors), ...guessedTypes, ...fixedSourcesOf(model)];
+  return ending === 'statesMax' || input !== undefined || examples.length > 0;
 }

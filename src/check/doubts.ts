@@ -3,9 +3,8 @@
  * the verdict. `docs/reference/verdicts.md` describes the kinds.
  */
 import type { AuditDoubt } from '../engine/audit/audit.ts';
-import type { StartedWait, Wait } from '../engine/system/time/clock-reads.ts';
+import type { Wait } from '../engine/system/time/clock-reads.ts';
 import { horizonFor } from '../engine/system/time/horizon.ts';
-import type { RunBound } from '../engine/verdict/run-bound.ts';
 import { premisesOf } from '../engine/verdict/property-kinds.ts';
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { fixedSourcesOf } from './machine/machine-policy.ts';
@@ -15,7 +14,6 @@ import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
 import { hasLongerRuns, type Hindrance, type SearchDoubt } from '../searches/outcome.ts';
 import type { WalkResult } from './run-walks.ts';
 import type { CheckResult } from './result.ts';
-import type { WorkSource } from '../protocol/budgets.ts';
 
 /**
  * A reason to trust a verdict less than it sounds. The command line, the library and the lab all get these records, and
@@ -44,11 +42,6 @@ export type Doubt =
       readonly kind: 'endless wait';
       readonly what: string;
       readonly ticks: number;
-      /**
-       * The tick at which the process begins to wait, if the delay only outlasts the horizon because it begins so late.
-       * Otherwise 0.
-       */
-      readonly from: number;
       /** The horizon to suggest: it is long enough for the delay to end. */
       readonly horizon: number;
     }
@@ -64,27 +57,7 @@ export type Doubt =
    */
   | { readonly kind: 'undecided'; readonly why: string; readonly hindrance: Hindrance | undefined }
   // The next kinds of doubts say that the search has left out some behaviors, such as those beyond a bound.
-  | {
-      readonly kind: 'short bound';
-      readonly bound: RunBound;
-      /** The lowest bound on runs with which the verdict could be `holds in bounds`. */
-      readonly least: number;
-    }
-  | {
-      readonly kind: 'low budget';
-      readonly sources: readonly WorkSource[];
-      /** `max` is the highest budget that was fully checked. `least` is the lowest that allows `holds in bounds`. */
-      readonly max: number;
-      readonly least: number;
-      /** The longest delay of a timed model, if it is the reason why a timer needs a budget as high as `least`. */
-      readonly wait: Wait | undefined;
-      /**
-       * The protocol's parameters. If one is named `budget`, the advice to raise the budget must say `--option:budget`
-       * instead of `--budget`.
-       */
-      readonly parameters: object;
-    }
-  | { readonly kind: 'beyond bound'; readonly names: readonly string[] }
+  | { readonly kind: 'beyond bound' | 'unused budgets'; readonly names: readonly string[] }
   | { readonly kind: 'cut off'; readonly properties: readonly string[] }
   | {
       readonly kind: 'out of reach';
@@ -190,8 +163,8 @@ export function assumptions(found: Pick<CheckResult, 'assumed' | 'unfailing'>): 
   return [...listing('assumed', found.assumed), ...listing('unfailing', found.unfailing)];
 }
 
-function isHeld({ verdict }: PropertyResult): boolean {
-  return verdict.startsWith('holds');
+function isHeld({ verdict, scope }: PropertyResult): boolean {
+  return verdict.startsWith('holds') || (verdict !== 'violated' && scope !== undefined);
 }
 
 function falsePremises(result: CheckResult): readonly Doubt[] {
@@ -244,7 +217,7 @@ function emptiness(result: CheckResult): readonly Doubt[] {
 function ofMachine({ model, ending, distinctStates }: CheckResult): readonly Doubt[] {
   const { guessedTypes } = model.protocol.machine!;
   return [
-    // A single machine that reaches `statesMax` can still hold in bounds, so a doubt says that only its first states
+    // A single machine that reaches `statesMax` can still pass, so a doubt says that only its first states
     // were visited.
     ...(ending === 'statesMax' ? [{ kind: 'first states', states: distinctStates } as const] : []),
     ...listing('constant sources', fixedSourcesOf(model)),
@@ -280,17 +253,16 @@ export function ofTime({
   // Warn if the longest delay outlasts the horizon. If aging was tried, the schedule adds that doubt itself, from the
   // delays that all its searches have met.
   if (aging === undefined && longest !== undefined && longest.ticks >= horizon)
-    doubts.unshift(endlessWait(model, { ...longest, from: 0 }));
+    doubts.unshift(endlessWait(model, longest));
   if (between !== undefined && verdict !== 'holds')
     doubts.push({ kind: 'between ticks', what: between.what, tickMs });
   return doubts;
 }
 
 /** The doubt about a delay, such as a timeout or a lease, that doesn't end within the horizon. */
-export function endlessWait(model: Model, { what, ticks: exact, from }: StartedWait): Doubt {
+export function endlessWait(model: Model, { what, ticks: exact }: Wait): Doubt {
   const ticks = Math.ceil(exact);
-  const horizon = from + horizonFor(model, ticks);
-  return { kind: 'endless wait', what, ticks, from, horizon };
+  return { kind: 'endless wait', what, ticks, horizon: horizonFor(model, ticks) };
 }
 
 function cutOff(properties: readonly PropertyResult[]): readonly Doubt[] {

@@ -22,7 +22,7 @@ import { missesMoments } from './outcome-entries.ts';
 import { hasLongerRuns } from '../searches/outcome.ts';
 import { withoutTurnedOff, type UnexplainedParts } from './unexplained-parts.ts';
 import type { WalkedProperty, WalkResult } from './run-walks.ts';
-import { passesByChosenBudgets, type CheckResult } from './result.ts';
+import type { CheckResult } from './result.ts';
 
 /** What a caller will show of a result. Each part takes time to compute, and some as long as the search. */
 export interface Shown {
@@ -95,9 +95,6 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
     shown.coverage === 'unexplained' && result.isExplored && result.ending !== 'interrupted';
   return {
     ...withoutCoverage(result),
-    // A pass within budgets that Faultline has chosen also has a `bound` on runs, for users' scripts. The report only
-    // names the budgets.
-    ...(passesByChosenBudgets(result) && { bound: undefined }),
     properties,
     worst,
     doubts: isOnlyTrace ? doubtsAboutViolation(result) : doubtsAbout(result),

@@ -12,6 +12,7 @@ import { conclude } from './conclude.ts';
 import { doubtsAbout } from './doubts.ts';
 import { explainProperties, type ExplainedCheck, type Shown } from './explain.ts';
 import { readOptions, withPauses } from './given-options.ts';
+import type { BoundOffer } from './offer.ts';
 import { runCheck } from './plan.ts';
 import { requireCompatible } from '../searches/modes.ts';
 import type { AsyncCheckOptions, InternalCheckOption } from '../searches/options.ts';
@@ -28,6 +29,8 @@ export interface FaultLevels {
    * Otherwise `holds`, or `holds in bounds` if more faults are possible or something else is bounded.
    */
   readonly verdict: Verdict;
+  /** Present if the verdict is `unknown` only because Faultline has chosen a bound. */
+  readonly offer?: BoundOffer;
   /** The model that was checked with the highest limit on faults. */
   readonly model: Model;
   /**
@@ -137,10 +140,10 @@ export function explainLevels({ last, ...levels }: FaultLevels, shown: Shown): E
 
 /** Builds the result for all limits on faults from the last check, which carries the summaries of the earlier ones. */
 export function levelsUpTo(last: Omit<CheckResult, 'coverage'>): FaultLevels {
-  const { verdict, model, properties } = last;
+  const { verdict, offer, model, properties } = last;
   const { earlier, faultsPossible } = last.faultLevels!;
   const levels = [...earlier, levelOf(last, earlier.length)];
-  return { levels, faultsPossible, verdict, model, properties };
+  return { levels, faultsPossible, verdict, ...(offer && { offer }), model, properties };
 }
 
 function levelOf(result: Omit<CheckResult, 'coverage'>, faults: number): FaultLevel {

@@ -12,34 +12,27 @@ const traceOf = (length: number, kind = 'deliver') =>
 const claim = { property: 'p', by: 'plain' } as const;
 const run = (trace = traceOf(3), isShortest = true) =>
   ({ kind: 'run', ...claim, trace, isShortest }) as const;
-const noRun = (within: Scope, ...chosen: (keyof Scope)[]) =>
-  ({ kind: 'no run', ...claim, within, chosen }) as const;
+const noRun = (within: Scope) => ({ kind: 'no run', ...claim, within }) as const;
+const declared = (bounds: Scope) => ({ kind: 'declared', bounds }) as const;
 const suspicion = (within: Scope) => ({ kind: 'suspicion', ...claim, within }) as const;
 const undecided = (within: Scope) => ({ kind: 'undecided', ...claim, within }) as const;
 const cycleOn = (grid: NonNullable<Scope['grid']>, needsAllMoments = false) => ({
   ...suspicion({ grid }),
   violation: { trace: traceOf(4), isShortest: true, needsAllMoments },
 });
-const thresholds = (...allMs: number[]): LedgerEntry => ({
+const thresholds = (...changesMs: number[]): LedgerEntry => ({
   kind: 'fact',
-  fact: { kind: 'thresholds', allMs },
+  fact: { kind: 'thresholds', changesMs },
 });
 const stop = { kind: 'stopped', by: 'statesMax' } as const;
-const waitUntil = (endMs: number): LedgerEntry => ({
-  kind: 'fact',
-  fact: { kind: 'wait', wait: { what: 'the lease', ticks: endMs / 1000, from: 0 }, endMs },
-});
-const withBudget = (max: number, least = 2): LedgerEntry => ({
-  ...noRun({ budgets: { writer: { begin: max } } }, 'budgets'),
-  budget: { sources: [{ role: 'writer', name: 'begin' }], max, least },
-});
 const climbed = (most: number): LedgerEntry => ({ kind: 'fact', fact: { kind: 'climbed', most } });
 
 const verdictOf = (ledger: Ledger, isGoal = false) => judge(ledger, 'p', isGoal).verdict;
 const confirmed = (ledger: Ledger) => [...ledger, ...confirmationsOf(ledger)];
 const seconds = { tickMs: 1000 };
 const firstMinute = { tickMs: 1000, untilMs: 60_000 };
-const threshold = { ...suspicion({}), behind: 5000 };
+const sampled = { ...seconds, sampledAfterMs: 9000 };
+const begins = (begin: number) => ({ budgets: { writer: { begin } } });
 
 describe('The verdict on a property', () => {
   it.each<[string, Ledger, string]>([
@@ -47,39 +40,45 @@ describe('The verdict on a property', () => {
     ['entries about others', [{ ...noRun({}), property: 'q' }], 'unknown'],
     ['a run', [noRun({ events: 9 }), stop, run()], 'violated'],
     ['a proof', [stop, suspicion({}), noRun({})], 'holds'],
-    ['a grid', [noRun({ grid: seconds })], 'holds in bounds'],
-    ['a grid and a stop', [noRun({ grid: seconds }), stop], 'unknown'],
-    ['a bound and a suspicion beyond it', [noRun({ events: 9 }), suspicion({})], 'unknown'],
+    ['a declared tick', [declared({ grid: seconds }), noRun({ grid: seconds })], 'holds in bounds'],
+    ['a stop', [declared({ grid: seconds }), noRun({ grid: seconds }), stop], 'unknown'],
+    [
+      'a suspicion beyond the bound',
+      [declared({ events: 9 }), noRun({ events: 9 }), suspicion({})],
+      'unknown',
+    ],
     [
       'a larger scope that is undecided',
-      [noRun({ events: 5 }), undecided({ events: 9 })],
+      [declared({ events: 5 }), noRun({ events: 5 }), undecided({ events: 9 })],
       'unknown',
     ],
     [
       'another scope that is undecided',
-      [noRun({ events: 5 }), undecided({ copies: 1 })],
+      [declared({ events: 5 }), noRun({ events: 5 }), undecided({ copies: 1 })],
       'holds in bounds',
     ],
-    ["a user's short bound", [noRun({ events: 1 })], 'holds in bounds'],
-    ['a chosen short bound', [noRun({ events: 3 }, 'events')], 'unknown'],
-    ['a chosen short depth', [noRun({ depth: 15 }, 'depth')], 'unknown'],
-    ['a chosen bound', [noRun({ events: 4 }, 'events')], 'holds in bounds'],
-    ["a user's low budget", [noRun({ budgets: { writer: { begin: 0 } } })], 'holds in bounds'],
-    ['a chosen budget of 1', [withBudget(1), climbed(50)], 'unknown'],
-    ['a chosen budget before the climb', [withBudget(2)], 'unknown'],
-    ['a chosen budget', [withBudget(2), climbed(50)], 'holds in bounds'],
-    ['a chosen budget that ends before a wait', [withBudget(5, 6), climbed(50)], 'unknown'],
+    ['a declared short bound', [declared({ events: 1 }), noRun({ events: 1 })], 'holds in bounds'],
+    ['less than the declared bound', [declared({ events: 9 }), noRun({ events: 8 })], 'unknown'],
+    ['a chosen bound', [noRun({ events: 999 }), climbed(5000)], 'unknown'],
+    ['a chosen depth', [noRun({ depth: 999 })], 'unknown'],
+    ['chosen copies', [noRun({ copies: 64 })], 'unknown'],
+    ['a declared low budget', [declared(begins(0)), noRun(begins(0))], 'holds in bounds'],
+    ['a chosen budget', [noRun(begins(999)), climbed(5000)], 'unknown'],
     [
-      'a chosen budget and a livelock beyond it',
-      [withBudget(9), climbed(50), suspicion({})],
+      'a chosen budget beside a declared bound',
+      [declared({ events: 9 }), noRun({ ...begins(2), events: 9 })],
       'unknown',
     ],
-    ['a horizon', [noRun({ grid: firstMinute }, 'grid'), waitUntil(60_000)], 'holds in bounds'],
-    ['a short horizon', [noRun({ grid: firstMinute }, 'grid'), waitUntil(61_000)], 'unknown'],
-    ['a far threshold', [noRun({ events: 7 }, 'events'), threshold, climbed(1153)], 'unknown'],
+    ['a chosen horizon', [declared({ grid: seconds }), noRun({ grid: firstMinute })], 'unknown'],
     [
-      'a threshold that runs have reached',
-      [noRun({ events: 7 }, 'events'), threshold, climbed(5000)],
+      'a declared horizon',
+      [declared({ grid: firstMinute }), noRun({ grid: firstMinute })],
+      'holds in bounds',
+    ],
+    ['samples', [declared({ grid: firstMinute }), noRun({ grid: sampled })], 'unknown'],
+    [
+      'declared samples',
+      [declared({ grid: sampled }), noRun({ grid: sampled })],
       'holds in bounds',
     ],
   ])('with %s', (_, ledger, verdict) => {
@@ -113,7 +112,7 @@ describe('The verdict on a property', () => {
 
 describe('A cycle on a grid', () => {
   const inSeconds = cycleOn(seconds);
-  const sampled = { ...seconds, sampledAfterMs: 9000 };
+  const inQuarters = { grid: { tickMs: 250 } };
 
   it('is no violation before it is confirmed', () => {
     expect(verdictOf([inSeconds])).toBe('unknown');
@@ -122,7 +121,12 @@ describe('A cycle on a grid', () => {
   it.each<[string, Ledger, string]>([
     ['nothing', [inSeconds], 'violated'],
     ['a proof', [inSeconds, noRun({})], 'holds'],
-    ['a finer grid', [inSeconds, noRun({ grid: { tickMs: 250 } })], 'holds in bounds'],
+    ['a finer grid', [declared({ grid: seconds }), inSeconds, noRun(inQuarters)], 'unknown'],
+    [
+      'a finer grid that is declared',
+      [declared(inQuarters), inSeconds, noRun(inQuarters)],
+      'holds in bounds',
+    ],
     ['a grid that lacks its moments', [inSeconds, noRun({ grid: { tickMs: 300 } })], 'violated'],
     ['a shorter grid', [inSeconds, noRun({ grid: { ...firstMinute, tickMs: 1 } })], 'violated'],
     [
@@ -133,7 +137,7 @@ describe('A cycle on a grid', () => {
     ['a coarser grid', [cycleOn({ tickMs: 500 }), noRun({ grid: seconds })], 'violated'],
     [
       'a grid without its horizon',
-      [cycleOn(firstMinute), noRun({ grid: seconds })],
+      [declared({ grid: seconds }), cycleOn(firstMinute), noRun({ grid: seconds })],
       'holds in bounds',
     ],
     ['samples', [cycleOn(firstMinute), noRun({ grid: sampled })], 'violated'],
@@ -144,11 +148,13 @@ describe('A cycle on a grid', () => {
     ],
     [
       'finer samples',
-      [cycleOn(sampled), noRun({ grid: { ...sampled, tickMs: 500 } })],
-      'holds in bounds',
+      [cycleOn(sampled), thresholds(3000), noRun({ grid: { ...sampled, tickMs: 500 } })],
+      'unknown',
     ],
     ['its own samples', [cycleOn(sampled)], 'unknown'],
-    ['samples of known thresholds', [cycleOn(sampled), thresholds(3000, 59_999)], 'violated'],
+    ['samples of known thresholds', [cycleOn(sampled), thresholds(3000, 60_001)], 'violated'],
+    ['a window of one millisecond', [cycleOn(sampled), thresholds(3001, 3002)], 'unknown'],
+    ['a window between two ticks', [cycleOn(sampled), thresholds(3001, 4000)], 'unknown'],
     ['a threshold between two ticks', [cycleOn(sampled), thresholds(3000, 3060)], 'unknown'],
     ['moments that could undo it', [cycleOn({ tickMs: 125 }, true)], 'unknown'],
     ['no further moment', [cycleOn({ tickMs: 1 }, true)], 'violated'],
@@ -188,9 +194,7 @@ describe('Any ledger', () => {
         },
         {
           weight: 4,
-          arbitrary: fc
-            .tuple(scope, fc.subarray<keyof Scope>(['grid', 'events', 'depth']))
-            .map(([within, chosen]) => noRun(within, ...chosen)),
+          arbitrary: scope.map(noRun),
         },
         {
           weight: 2,
@@ -198,7 +202,6 @@ describe('Any ledger', () => {
             scope.map(suspicion),
             scope.map(undecided),
             fc.tuple(grid, fc.boolean()).map((given) => cycleOn(...given)),
-            fc.constant(threshold),
           ),
         },
       ),
@@ -210,13 +213,13 @@ describe('Any ledger', () => {
     .map(([entry, about]) => ({ ...entry, ...about }));
   const facts = fc.oneof(
     fc.constant(stop),
-    small.map((max) => withBudget(max % 4)),
-    small.map((count) => waitUntil(4000 * count)),
     small.map((count) => climbed(400 * count)),
     small.map((count) => thresholds(250 * count)),
   );
   const entry = fc.oneof({ weight: 4, arbitrary: claims }, { weight: 1, arbitrary: facts });
-  const ledger = fc.array(entry, { maxLength: 6 });
+  const ledger = fc
+    .tuple(scope, fc.array(entry, { maxLength: 6 }))
+    .map(([bounds, entries]): Ledger => [declared(bounds), ...entries]);
   const options = { numRuns: 500 };
 
   it('keeps a violation, whatever is appended', async () => {
@@ -270,6 +273,17 @@ describe('Any ledger', () => {
         expect(verdictsOf(other)).toEqual(verdictsOf(one));
       }),
       options,
+    );
+  });
+
+  it('passes only within limits that the user has declared', async () => {
+    await fc.assert(
+      fc.property(scope, scope, (bounds, within) => {
+        fc.pre(verdictOf([declared(bounds), noRun(within)]) !== 'unknown');
+        const limitsOf = ({ grid = {}, ...others }: Scope) => Object.keys({ ...grid, ...others });
+        expect(limitsOf(bounds)).toEqual(expect.arrayContaining(limitsOf(within)));
+      }),
+      { numRuns: 100 },
     );
   });
 

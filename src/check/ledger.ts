@@ -1,11 +1,8 @@
 /**
  * Decides the verdict on each property. Searches never set a verdict: they append entries to the ledger, such as a
  * counterexample or a scope without one, and {@link judge} derives the verdict from all entries. A property passes only
- * if the scope of an entry is large enough. See ADR 37.
+ * with a proof, or within the bounds that the user has declared. See ADR 37 and 43.
  */
-import { eventsMin } from '../searches/growth.ts';
-import type { StartedWait } from '../engine/system/time/clock-reads.ts';
-import type { RunBound } from '../engine/verdict/run-bound.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import { expectedOf, type PropertyResult, type Scope } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
@@ -16,10 +13,11 @@ import type {
   LedgerEntry,
   LedgerFact,
   NoRun,
+  ResultNotes,
   Suspicion,
   Undecided,
 } from '../searches/ledger-entry.ts';
-import { budgetFor, listBudgets } from '../protocol/budgets.ts';
+import { includes, isDeclared } from './declared-bounds.ts';
 
 /** A verdict, and the entry that it rests on. */
 interface Judgment {
@@ -33,8 +31,8 @@ interface Judgment {
  * 1. A counterexample or a witness decides the property.
  * 2. So does a search that has covered all runs and found none. Within the user's budgets, it holds in bounds.
  * 3. A suspicion, or a search that was stopped early, leaves the property unknown.
- * 4. It holds in bounds if a search has found no counterexample in a scope that is large enough.
- * 5. Otherwise it is unknown.
+ * 4. It holds in bounds if a search has found no counterexample within the user's bounds.
+ * 5. Otherwise it is unknown. If a search has found none within other bounds, that is the entry, and the check offers them.
  *
  * @param isGoal - Whether a run that was found is a witness, and not a counterexample.
  */
@@ -46,22 +44,20 @@ export function judge(ledger: Ledger, property: string, isGoal: boolean): Judgme
   const covered = ofKind(own, 'no run');
   const proof = covered.find(({ within }) => isFullScope(within));
   if (proof !== undefined) return { verdict: isGoal ? 'violated' : 'holds', entry: proof };
-  const budgeted = covered.find(isWhole);
+  const budgeted = covered.find((one) => isWhole(ledger, one));
   if (budgeted !== undefined && !isGoal) return { verdict: 'holds in bounds', entry: budgeted };
-  const undecided = ofKind(own, 'undecided');
-  const passing = covered.filter(
-    (one) =>
-      shortfallOf(ledger, one) === undefined &&
-      (one.budget === undefined || factsIn(ledger, 'climbed').length > 0) &&
-      !undecided.some(({ within }) => includes(within, one.within)),
-  );
-  const widest = best(passing, rankOfScope);
-  const remaining = undismissed(own).filter((one) => isRelevant(ledger, one, widest));
+  const remaining = undismissed(own);
   if (remaining.length > 0) return { verdict: 'unknown', entry: best(remaining, rankOfSuspicion) };
-  const isStopped = ofKind(ledger, 'stopped').length > 0;
-  return widest === undefined || isStopped || isGoal
-    ? { verdict: 'unknown', entry: best(undecided, rankOfSuspicion) }
-    : { verdict: 'holds in bounds', entry: widest };
+  const undecided = ofKind(own, 'undecided');
+  const declared = declaredIn(ledger);
+  const widest = best(
+    covered.filter((one) => !undecided.some(({ within }) => includes(within, one.within))),
+    (one) => rankOfScope(one, declared),
+  );
+  if (widest === undefined || ofKind(ledger, 'stopped').length > 0 || isGoal)
+    return { verdict: 'unknown', entry: best(undecided, rankOfSuspicion) };
+  const verdict = isDeclared(widest.within, declared) ? 'holds in bounds' : 'unknown';
+  return { verdict, entry: widest };
 }
 
 /** The result for each property of a model: its verdict from {@link judge}, with the trace, the scope or the reason. */
@@ -70,13 +66,15 @@ export function resultsFrom(ledger: Ledger, model: Model): readonly PropertyResu
   return Object.entries(model.properties).map(([name, { kind, says, source }]) => {
     const { verdict, entry } = judge(ledger, name, showsWitness(kind));
     const about = { name, kind, says, source, verdict, expected: expectedOf(model, name) };
-    if (entry === undefined) return { ...about, trace: undefined };
+    const ceiling = verdict === 'unknown' ? ceilingNote(ledger, name) : undefined;
+    if (entry === undefined) return { ...about, trace: undefined, ...ceiling };
     if (entry.kind === 'run') return { ...about, trace: entry.trace };
     const { cutOff, ...notes } = entry.notes ?? {};
     const isSettled = hasClimbed && cutOff?.suspects !== undefined && !cutOff.livelock;
     return {
       ...about,
       trace: undefined,
+      ...ceiling,
       ...notes,
       ...(cutOff && !isSettled && { cutOff }),
       ...(entry.kind === 'no run' && { scope: entry.within }),
@@ -112,17 +110,24 @@ export function undismissedViolationsIn(ledger: Ledger): readonly Suspicion[] {
 /**
  * Whether a violation that was found in whole ticks remains one in real time. Aging only tests samples of the times far
  * in the past, and a timeout between two samples might end the violation. So a violation that rests on samples is only
- * certain if all durations of the code are known, and are multiples of the tick.
+ * certain if all durations of the code are known, and fit the tick.
  */
 function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): boolean {
-  if (violation === undefined || grid === undefined) return false;
+  if (violation === undefined || grid === undefined || violation.isCutOff === true) return false;
   const { tickMs, sampledAfterMs } = grid;
   if (violation.needsAllMoments && tickMs > 1) return false;
-  // A duration counts as a multiple of the tick even if it is off by 1 ms, since `age > 1000` changes its answer at
-  // 1001 ms.
-  const isOnGrid = (ms: number) => [ms - 1, ms, ms + 1].some((near) => near % tickMs === 0);
-  const isKnown = factsIn(ledger, 'thresholds').some(({ allMs }) => allMs.every(isOnGrid));
+  const isKnown = factsIn(ledger, 'thresholds').some((one) => fitsTick(one.changesMs, tickMs));
   return isKnown || (sampledAfterMs === undefined && violation.needsLaterTimes !== true);
+}
+
+/**
+ * Whether whole ticks see every answer of some comparisons: each changes its answer at a tick or 1 ms later, as
+ * `age > 1000` does, and no answer holds only between two ticks, as `age > 1000 && age < 2000` does.
+ */
+function fitsTick(changesMs: readonly number[], tickMs: number): boolean {
+  return changesMs.every(
+    (ms) => ms % tickMs === 0 || (ms % tickMs === 1 && !changesMs.includes(ms - 1 + tickMs)),
+  );
 }
 
 /**
@@ -141,52 +146,15 @@ export function isFullScope(scope: Scope): boolean {
   return Object.keys(scope).length === 0;
 }
 
-/**
- * Whether an entry leaves out no run, apart from those beyond the user's own budgets. No search can then cover more.
- */
-export function isWhole({ within: { budgets: _, ...limits }, budget }: NoRun): boolean {
-  return budget === undefined && isFullScope(limits);
+/** Whether an entry leaves out no run, apart from those beyond the user's own budgets. No search can then cover more. */
+export function isWhole(ledger: Ledger, { within }: NoRun): boolean {
+  const { budgets: _, ...limits } = within;
+  return isFullScope(limits) && isDeclared(within, declaredIn(ledger));
 }
 
-/**
- * If Faultline has chosen the budgets, they must be at least this high for `holds in bounds`. Many bugs need two jobs
- * that overlap.
- */
-export const budgetMin = 2;
-
-/**
- * If Faultline has chosen a bound on all steps, it must be at least this high for `holds in bounds`. It is higher than
- * `eventsMin`, because a timeout or a stimulus usually causes a few more steps.
- */
-const stepsMin = 4 * eventsMin;
-
-/**
- * The lowest bound on runs that allows `holds in bounds` if Faultline has chosen it. `counts` says which steps it
- * limits.
- */
-export function leastBound(counts: RunBound['counts']): number {
-  return counts === 'steps' ? stepsMin : eventsMin;
-}
-
-/** Why a bound, a budget or a horizon that Faultline has chosen is too low for the verdict `holds in bounds`. */
-export type Shortfall =
-  | { readonly kind: 'short bound'; readonly least: number }
-  | ({ readonly kind: 'low budget' } & NonNullable<NoRun['budget']>)
-  | { readonly kind: 'endless wait'; readonly wait: StartedWait };
-
-/** Why the scope of an entry is too small for the verdict `holds in bounds`. Undefined if it is large enough. */
-export function shortfallOf(ledger: Ledger, entry: NoRun): Shortfall | undefined {
-  const { within, chosen = [], budget } = entry;
-  if (budget !== undefined && budget.max < Math.max(budgetMin, budget.least))
-    return { kind: 'low budget', ...budget };
-  for (const limit of ['events', 'depth'] as const) {
-    const least = leastBound(limit === 'depth' ? 'steps' : 'timeouts and stimuli');
-    if (chosen.includes(limit) && within[limit]! < least) return { kind: 'short bound', least };
-  }
-  const untilMs = (chosen.includes('grid') ? within.grid?.untilMs : undefined) ?? Infinity;
-  const endless = factsIn(ledger, 'wait').filter(({ endMs }) => endMs > untilMs);
-  const last = best(endless, ({ wait, endMs }) => [Math.sign(wait.from), -endMs]);
-  return last && { kind: 'endless wait', wait: last.wait };
+/** The bounds that the user has declared. */
+export function declaredIn(ledger: Ledger): Scope {
+  return ofKind(ledger, 'declared')[0]?.bounds ?? {};
 }
 
 /** The entries of one kind, such as all counterexamples and witnesses for `'run'`, with the type of that kind. */
@@ -228,31 +196,14 @@ function undismissed(own: Ledger): readonly Suspicion[] {
   );
 }
 
-/**
- * Whether a suspicion keeps a property from passing. It always does, unless the suspected run needs a counter to reach
- * a threshold. Then it only does if the climb never raised a counter that high, and Faultline, not the user, has
- * limited `widest`, the best scope without a counterexample.
- */
-function isRelevant(ledger: Ledger, { behind }: Suspicion, widest: NoRun | undefined): boolean {
-  if (behind === undefined) return true;
-  const isReached = factsIn(ledger, 'climbed').some(({ most }) => most >= behind);
-  return !isReached && (widest?.chosen ?? []).length > 0;
-}
-
-/** Whether one scope has all the runs of another. */
-function includes(outer: Scope, inner: Scope): boolean {
-  const limits = ['events', 'depth', 'copies', 'faults'] as const;
-  if (limits.some((limit) => (outer[limit] ?? Infinity) < (inner[limit] ?? Infinity))) return false;
-  if (outer.constraint && !inner.constraint) return false;
-  if (listBudgets(outer.budgets).some((one) => one.max < budgetFor(inner.budgets, one)))
-    return false;
-  if (outer.grid === undefined || inner.grid === undefined) return outer.grid === undefined;
-  const own = outer.grid;
-  const other = inner.grid;
-  if ((own.sampledAfterMs ?? Infinity) < (other.sampledAfterMs ?? 0)) return false;
-  return (
-    other.tickMs % own.tickMs === 0 && (own.untilMs ?? Infinity) >= (other.untilMs ?? Infinity)
-  );
+/** Says which threshold a violation may lie behind, unless the climb has raised a counter that high. */
+function ceilingNote(ledger: Ledger, property: string): ResultNotes | undefined {
+  const { behind } = factsIn(ledger, 'ceiling').find((one) => one.property === property) ?? {};
+  if (behind === undefined || factsIn(ledger, 'climbed').some(({ most }) => most >= behind))
+    return undefined;
+  return {
+    why: `it may be decided only once a counter gets to ${behind}, which no run has reached; check again with that threshold at 2 or 3`,
+  };
 }
 
 /** The first item with the lowest rank. Ranks are compared number by number. */
@@ -288,22 +239,23 @@ function rankOfRun({ trace, isShortest }: FoundRun): readonly number[] {
 }
 
 /**
- * Ranks the scopes in which a property holds, to choose the one to report. In this order, the best scope has budgets
- * that Faultline has chosen, cuts off no run before a liveness goal, has the fewest limits, doesn't rest on aging's
- * samples, covers the most time, and has the shortest tick.
+ * Ranks the scopes without a counterexample, to choose the one to report. In this order, the best scope is declared, has
+ * the declared tick, has budgets that Faultline has chosen, cuts off no run before a liveness goal, has the fewest limits,
+ * doesn't rest on aging's samples, and covers the most.
  */
-function rankOfScope({ within: { grid, ...limits }, notes, budget, chosen }: NoRun) {
+function rankOfScope({ within, notes }: NoRun, declared: Scope) {
+  const { grid, ...limits } = within;
   return [
-    // A scope with budgets that Faultline has chosen ranks first: it limits only the stimuli and timers that drive the
-    // growth, while a bound on runs limits them all.
-    Number(budget === undefined),
+    Number(!isDeclared(within, declared)),
+    Number(grid !== undefined && grid.tickMs !== declared.grid?.tickMs),
+    // Budgets limit only the stimuli and timers that drive the growth, while a bound on runs limits them all.
+    Number(includes({ ...(within.budgets && { budgets: within.budgets }) }, declared)),
     Number(notes?.cutOff !== undefined),
     Object.keys(limits).length,
     Number(grid?.sampledAfterMs !== undefined),
     -(grid?.untilMs ?? grid?.sampledAfterMs ?? Infinity),
     grid?.tickMs ?? 0,
     ...[limits.events, limits.depth, limits.copies].map((max = Infinity) => -max),
-    -(chosen?.length ?? 0),
   ];
 }
 

@@ -1,8 +1,10 @@
 /** Turns what a search has found in its own model into entries of the ledger. */
+import { timeAfter } from '../engine/system/time/horizon.ts';
 import { countsSteps } from '../engine/verdict/obsolete-reduction.ts';
 import { timeReadersAfter, type EndlessProperty } from '../engine/verdict/timeless-end.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
 import type { PropertyResult, Scope } from '../engine/verdict/verdict.ts';
+import { limitingBudgets } from '../protocol/budgets.ts';
 import { canFail } from '../protocol/faults.ts';
 import { hasClocks, type Model } from '../protocol/model.ts';
 import { hasTrait, showsWitness } from '../protocol/property-scopes.ts';
@@ -18,8 +20,20 @@ import type { CheckOutcome } from './result.ts';
  */
 export function ledgerOf(outcome: CheckOutcome): Ledger {
   if (outcome.ledger !== undefined) return outcome.ledger;
-  const ledger = entriesOf(outcome, 'plain').map((one) => onGrid(one, outcome.model));
-  return [...ledger, ...confirmationsOf(ledger)];
+  const { model } = outcome;
+  const limited = model.time.horizon === undefined ? onGrid : atHorizon;
+  const ledger = entriesOf(outcome, 'plain').map((one) => limited(one, model));
+  return [declarationOf(outcome), ...ledger, ...confirmationsOf(ledger)];
+}
+
+/** The user's bounds for a search that ran alone. Such a search chooses no bound, so they are those that it has met. */
+export function declarationOf(outcome: CheckOutcome): LedgerEntry {
+  const { model } = outcome;
+  const bounds = {
+    ...scopeOfSearch(outcome),
+    ...(model.time.timeouts === 'timed' && { grid: gridOf(model) }),
+  };
+  return { kind: 'declared', bounds };
 }
 
 /**
@@ -40,10 +54,7 @@ export function entriesOf(outcome: CheckOutcome, first: SearchName): Ledger {
     }
     const within = result.scope ?? scopeOf(outcome, result);
     const notes = notesOf(result);
-    if (verdict !== 'unknown') {
-      const chosen = outcome.bound?.isChosen === true ? limitsOnRuns(within) : [];
-      return { kind: 'no run', property, by, within, chosen, notes };
-    }
+    if (verdict !== 'unknown') return { kind: 'no run', property, by, within, notes };
     const hasReason = ending === 'complete' || (notes.why ?? notes.cutOff) !== undefined;
     const copies = by === 'bounded' && { copies: within.copies ?? 1 };
     return hasReason
@@ -60,25 +71,54 @@ function notesOf({ why, cutOff, copiesMax }: PropertyResult): ResultNotes {
   };
 }
 
-function limitsOnRuns(scope: Scope): readonly (keyof Scope)[] {
-  return (['events', 'depth'] as const).filter((limit) => limit in scope);
-}
-
 function scopeOf(outcome: CheckOutcome, { verdict, copiesMax }: PropertyResult): Scope {
   if (verdict === 'holds' || verdict === 'violated') return {};
-  const { model, bound, frontier, depth, constrainedStates } = outcome;
-  const grid = model.time.horizon === undefined ? undefined : gridOf(model);
-  const scope: Scope = {
-    ...(grid && { grid }),
-    ...(model.budgets && { budgets: model.budgets }),
-    ...(frontier > 0 && !bound && { depth: depth - 1 }),
-    ...(bound && (bound.counts === 'steps' ? { depth: bound.max } : { events: bound.max })),
+  const scope = {
+    ...scopeOfSearch(outcome),
     ...(copiesMax !== undefined && { copies: copiesMax }),
-    ...(constrainedStates > 0 && model.protocol.constraint && { constraint: true }),
   };
   // A scope without any limit would count as a proof. So if a property only holds in bounds, but the search has
   // reported no limit, name the constraint as the limit.
   return isFullScope(scope) && verdict !== 'unknown' ? { constraint: true } : scope;
+}
+
+/** The limits of the runs that a search has covered. */
+export function scopeOfSearch(outcome: CheckOutcome): Scope {
+  const { model, bound, frontier, depth, constrainedStates } = outcome;
+  const budgets = limitingBudgets(model);
+  return {
+    ...(model.time.horizon !== undefined && { grid: gridOf(model) }),
+    ...(budgets && { budgets }),
+    ...(frontier > 0 && !bound && { depth: depth - 1 }),
+    ...(bound && (bound.counts === 'steps' ? { depth: bound.max } : { events: bound.max })),
+    ...(constrainedStates > 0 && model.protocol.constraint && { constraint: true }),
+  };
+}
+
+/**
+ * Turns a violation that the user's horizon has cut off into a suspicion. A deadlock or a cycle at the horizon may end
+ * at a later time, if some code still reads the clock there.
+ */
+export function atHorizon(entry: LedgerEntry, model: Model): LedgerEntry {
+  if (entry.kind !== 'run' || entry.trace === undefined) return entry;
+  const { property: name, by, trace, isShortest } = entry;
+  const property = model.properties[name]!;
+  const isFinite = isLiveness(property) && !hasTrait(property, 'needsGoalSearch') && !trace.cycle;
+  const endsEarlier = trace.steps.at(-1)?.state.now !== timeAfter(model.time.horizon!, model.time);
+  if (!isEndless(property) || isFinite || endsEarlier) return entry;
+  const readers = timeReadersAfter(trace, name, property);
+  if (!readers.steps && !readers.property) return entry;
+  const violation = { trace, isShortest, needsAllMoments: true, isCutOff: true };
+  const within = { ...boundsOfModel(model), grid: gridOf(model) };
+  const notes = {
+    why: 'it is violated at the horizon, but a step may be possible at a later time',
+  };
+  return { kind: 'suspicion', property: name, by, within, violation, notes };
+}
+
+/** The user's constraint and the budgets. A search with other ticks has the same, so it can dismiss a suspicion within them. */
+function boundsOfModel({ protocol, budgets }: Model): Scope {
+  return { ...(protocol.constraint && { constraint: true }), ...(budgets && { budgets }) };
 }
 
 /**
@@ -90,13 +130,8 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
   const { property: name, by } = entry;
   const property = model.properties[name]!;
   if (!missesMoments(model, [property])) return entry;
-  // A counterexample that is only suspected gets the user's constraint and the budgets as its scope. A search with
-  // shorter ticks has the same limits, so it can cover that scope and dismiss the suspicion.
-  const ofRun: Scope = {
-    ...(model.protocol.constraint && { constraint: true }),
-    ...(model.budgets && { budgets: model.budgets }),
-  };
-  const within = { ...(entry.kind === 'run' ? ofRun : entry.within), grid: gridOf(model) };
+  const limits = entry.kind === 'run' ? boundsOfModel(model) : entry.within;
+  const within = { ...limits, grid: gridOf(model) };
   const suspicion = { kind: 'suspicion', property: name, by, within, notes: onlyInTicks } as const;
   if (entry.kind === 'run') {
     const { trace, isShortest } = entry;

@@ -17,7 +17,7 @@ import { heapTest } from './memory.ts';
 import { unknownCoverage } from '../searches/outcome.ts';
 import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
-import { withBoundOfBudgets, type CheckResult, type CheckOutcome, type Search } from './result.ts';
+import type { CheckResult, CheckOutcome, Search } from './result.ts';
 
 /**
  * The parts of a check that its caller supplies, because they differ between the command line, the library and the lab.
@@ -111,7 +111,7 @@ function* decide(
       return conclude(again, auditOutcome(again, options), options);
   }
   const revised = abilities.revise?.(result);
-  if (revised === undefined) return withBoundOfBudgets(result);
+  if (revised === undefined) return result;
   return yield* decide(revised, options, { ...abilities, variables: undefined });
 }
 
@@ -119,14 +119,15 @@ function* decide(
  * Whether a verdict could be wrong if the model's code reads the computer's clock, which ignores the model's time. A
  * violated invariant is real anyway.
  */
-function needsRightClock({ verdict, properties, model }: CheckResult): boolean {
+function needsRightClock({ verdict, offer, properties, model }: CheckResult): boolean {
   const isRefuted = properties.some(
     (one) =>
       one.verdict === 'violated' &&
       one.expected !== 'violated' &&
       hasTrait(model.properties[one.name], 'isAssertion'),
   );
-  return verdict !== 'unknown' && !isRefuted && model.protocol.machine === undefined;
+  const isOpen = verdict === 'unknown' && offer === undefined;
+  return !isOpen && !isRefuted && model.protocol.machine === undefined;
 }
 
 /**

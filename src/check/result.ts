@@ -4,8 +4,7 @@ import type { Doubt } from './doubts.ts';
 import type { Growth } from '../searches/growth.ts';
 import type { Hindrance, SearchOutcome, SearchReport } from '../searches/outcome.ts';
 import type { MachineFindings } from './machine/finding.ts';
-import { countedEventsOf } from '../engine/verdict/run-bound.ts';
-import { listBudgets } from '../protocol/budgets.ts';
+import type { BoundOffer } from './offer.ts';
 import type { Model } from '../protocol/model.ts';
 import type { SearchResult, Verdict } from '../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../searches/exercised-parts.ts';
@@ -16,6 +15,8 @@ import type { ValueCount } from '../searches/value-counts.ts';
 export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   /** The worst verdict of all properties. Declared violations don't count. */
   readonly verdict: Verdict;
+  /** Present if the verdict is `unknown` only because Faultline has chosen a bound. It says how to accept that bound. */
+  readonly offer?: BoundOffer;
   /** The values that kept growing until the check was stopped or chose a bound. Empty after any other check. */
   readonly growth: readonly Growth[];
   /**
@@ -107,37 +108,4 @@ export interface FaultLevel extends Pick<
    * more faults are possible.
    */
   readonly broken: readonly string[];
-}
-
-/**
- * Whether a result has budgets, and rests on a limit that Faultline has chosen. The field `climbed` shows the latter,
- * because the climb only has to look beyond such limits.
- */
-export function hasChosenBudgets({
-  model,
-  climbed,
-}: Pick<CheckResult, 'model' | 'climbed'>): boolean {
-  return model.budgets !== undefined && climbed !== undefined;
-}
-
-/** Whether a result is `holds in bounds` within budgets that Faultline has chosen, without any bound on runs. */
-export function passesByChosenBudgets(result: CheckResult): boolean {
-  const hasBound = result.properties.some(
-    ({ scope }) => (scope?.events ?? scope?.depth) !== undefined,
-  );
-  return result.verdict === 'holds in bounds' && hasChosenBudgets(result) && !hasBound;
-}
-
-/**
- * If a result holds within budgets that Faultline has chosen, this adds the bound on runs that they imply. Users'
- * scripts expect `bound` whenever a model that keeps growing passes.
- */
-export function withBoundOfBudgets(result: CheckResult): CheckResult {
-  if (!passesByChosenBudgets(result)) return result;
-  const { model, distinctStates: states } = result;
-  const max = Math.min(...listBudgets(model.budgets).map((one) => one.max));
-  // Change the result in place, because copying it would call its getter `coverage`, which is slow.
-  return Object.assign(result, {
-    bound: { counts: countedEventsOf(model), max, states, isChosen: true },
-  });
 }

@@ -1,7 +1,6 @@
 import { modelToCheck } from '../check/check-run.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
-import { hasChosenBudgets } from '../check/result.ts';
 import { hasLongerRuns, isCutShort } from '../searches/outcome.ts';
 import { runSchedule } from '../check/schedule/schedule.ts';
 import { withRunTiming } from '../engine/system/time/clock-probe.ts';
@@ -338,11 +337,16 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
 
 function leftOutBy(result: ExplainedCheck): CheckedModel['leftOut'] {
   const { aging, bound, model, verdict, properties } = result;
-  if (verdict === 'unknown' && model.time.timeouts === 'timed' && aging === undefined)
+  if (
+    verdict === 'unknown' &&
+    !result.offer &&
+    model.time.timeouts === 'timed' &&
+    aging === undefined
+  )
     return 'waits';
   const missesTimes =
     model.time.horizon === undefined && properties.some(({ scope }) => scope?.grid);
   if (aging !== undefined || missesTimes) return 'times';
-  if (bound?.isChosen !== true && !hasChosenBudgets(result)) return undefined;
+  if (bound?.isChosen !== true && result.offer?.scope.budgets === undefined) return undefined;
   return model.time.timeouts === 'timed' ? 'times' : 'counters';
 }

@@ -3,7 +3,7 @@
  * at most k times. The step beyond a budget stays enabled and only leaves the bounds of the check, as with a
  * constraint. So a budget never causes a deadlock or a fair cycle. See ADR 40.
  */
-import { memoize } from '../base/maps.ts';
+import { getOrMake, memoize } from '../base/maps.ts';
 import type { Model } from './model.ts';
 import type { View } from './view.ts';
 
@@ -45,6 +45,22 @@ export function budgetsFrom(list: readonly SourceBudget[]): Budgets {
 export function budgetFor(budgets: Budgets | undefined, { role, name }: WorkSource): number {
   const own = listBudgets(budgets).find((one) => one.role === role && one.name === name);
   return own?.max ?? Infinity;
+}
+
+/** For the budgets of a model, the sources whose budget a step has exceeded. Copies of a model share their `budgets`. */
+const exceeded = new WeakMap<Budgets, Set<string>>();
+
+/** Records that a search has found a step beyond the budget of a source. */
+export function noteExceeded(budgets: Budgets, { role, name }: WorkSource): void {
+  getOrMake(exceeded, budgets, () => new Set()).add(JSON.stringify([role, name]));
+}
+
+/** Those budgets of a model that have cut off a run so far. Undefined if none has. */
+export function limitingBudgets({ budgets = {} }: Pick<Model, 'budgets'>): Budgets | undefined {
+  const limiting = listBudgets(budgets).filter(({ role, name }) =>
+    exceeded.get(budgets)?.has(JSON.stringify([role, name])),
+  );
+  return limiting.length === 0 ? undefined : budgetsFrom(limiting);
 }
 
 /** The model in which a trace is replayed, saved and shown. */

@@ -162,8 +162,7 @@ export interface Time {
   readonly delayMax?: number;
   /**
    * For how many ticks time passes in a model that reads the clock. With it, time is part of the state, and a verdict holds in
-   * bounds. By default, a check covers all time if it can. Otherwise the horizon is at least twice the longest wait, from 8 to
-   * 100 ticks. Needs `timed` timeouts.
+   * bounds. By default, a check covers all time if it can, and otherwise offers a horizon. Needs `timed` timeouts.
    */
   readonly horizon?: number;
 }

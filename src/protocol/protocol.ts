@@ -172,11 +172,17 @@ export interface ProtocolDeclaration<
   readonly constraint?: (view: View<Roles, ValuesOf<Parameters>>) => boolean;
   /**
    * Limits the steps that create work, such as `{ writer: { begin: 3 } }`. Time, retries and deliveries stay unlimited.
-   * By default, a check chooses budgets itself if something keeps growing.
+   * If something keeps growing without them, the verdict is `unknown`, and offers some.
    */
   readonly budgets?: ByParameters<ValuesOf<Parameters>, Budgets | undefined>;
   /** Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts. */
   readonly eventsMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
+  /** Checks only the paths with at most this many states, including the initial one. It excludes `eventsMax`. */
+  readonly depthMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
+  /** If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each message in flight. */
+  readonly copiesMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
+  /** If the code reads the clock and has no proof, the check passes although waits of more milliseconds are only sampled. */
+  readonly sampledAfterMs?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   readonly properties?:
     Properties | ((tools: PropertyTools<Roles, ValuesOf<Parameters>>) => Properties);
   /**
@@ -288,7 +294,11 @@ export interface Protocol {
   readonly timeFor: (parameters: ParameterValues) => Time;
   readonly constraint: ((view: View) => boolean) | undefined;
   readonly budgetsFor?: (parameters: ParameterValues) => Budgets | undefined;
-  readonly eventsMaxFor?: (parameters: ParameterValues) => number | undefined;
+  readonly boundsFor?: (
+    parameters: ParameterValues,
+  ) => Partial<
+    Record<'eventsMax' | 'depthMax' | 'copiesMax' | 'sampledAfterMs', number | undefined>
+  >;
   /** The properties that monitors define come last. */
   readonly properties: Readonly<Record<string, Property>>;
   readonly monitorsFor: (parameters: ParameterValues) => Readonly<Record<string, Monitor>>;
@@ -339,6 +349,9 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   constraint: true,
   budgets: true,
   eventsMax: true,
+  depthMax: true,
+  copiesMax: true,
+  sampledAfterMs: true,
   properties: true,
   monitors: true,
   expectations: true,
@@ -447,7 +460,12 @@ export function defineProtocol<
       valueFor(declaration.time, parameters) ?? untimed,
     constraint: declaration.constraint,
     budgetsFor: (parameters: ValuesOf<Parameters>) => valueFor(declaration.budgets, parameters),
-    eventsMaxFor: (parameters: ValuesOf<Parameters>) => valueFor(declaration.eventsMax, parameters),
+    boundsFor: (parameters: ValuesOf<Parameters>) => ({
+      eventsMax: valueFor(declaration.eventsMax, parameters),
+      depthMax: valueFor(declaration.depthMax, parameters),
+      copiesMax: valueFor(declaration.copiesMax, parameters),
+      sampledAfterMs: valueFor(declaration.sampledAfterMs, parameters),
+    }),
     properties: ownRecord(joined(properties, monitored)),
     monitorsFor: (parameters: ValuesOf<Parameters>) =>
       watchedBy(monitored, ownRecord(valueFor(declaration.monitors, parameters))),

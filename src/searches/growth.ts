@@ -106,18 +106,15 @@ const recordsMin = 6;
 const hintWork = { limit: 800_000, running: 200_000, interrupted: 80_000 };
 /** A value is taken to have a maximum if random runs have stopped raising it after this much work. */
 const ceilingWork = 100_000;
-/**
- * If Faultline has chosen a bound on timeouts and stimuli, it must be at least this high for `holds in bounds`. Ten of
- * eleven real bugs that we tried need no more.
- */
-export const eventsMin = 4;
+/** The `eventsMax` to suggest if no search has completed a bound. Ten of eleven real bugs that we tried need no more. */
+const suggestedEvents = 4;
 
 /**
  * The `eventsMax` to suggest for a value that keeps growing, if an option has chosen the search. It leaves room for the
  * ticks of the longest delay, and for the events that lead to it.
  */
 function boundFor(stateSlots: StateSlots): string {
-  return `eventsMax: ${eventsMin + Math.ceil(longestWaitIn(stateSlots)?.ticks ?? 0)}`;
+  return `eventsMax: ${suggestedEvents + Math.ceil(longestWaitIn(stateSlots)?.ticks ?? 0)}`;
 }
 
 /**
@@ -160,7 +157,7 @@ export function growthOf(
   { what, most }: ConfirmedGrowth,
   limit: Pick<Scope, 'budgets' | 'events'>,
 ): Growth {
-  const { budgets, events = eventsMin } = limit;
+  const { budgets, events = suggestedEvents } = limit;
   const bound = budgets ? `budgets: ${JSON.stringify(budgets)}` : `eventsMax: ${events}`;
   return { what, most, bound };
 }

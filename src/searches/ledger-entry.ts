@@ -2,11 +2,9 @@
  * What a search can report to the ledger of a check. `judge` in `check/ledger.ts` derives each verdict from these
  * entries.
  */
-import type { StartedWait } from '../engine/system/time/clock-reads.ts';
 import type { EarlyEnding, SearchName } from './outcome.ts';
 import type { PropertyResult, Scope } from '../engine/verdict/verdict.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import type { WorkSource } from '../protocol/budgets.ts';
 
 /** One thing that a search has established. The order of entries never changes a verdict. */
 export type LedgerEntry =
@@ -19,6 +17,8 @@ export type LedgerEntry =
    * itself.
    */
   | { readonly kind: 'stopped'; readonly by: EarlyEnding | 'work' }
+  /** The bounds that the user has declared. Without this entry, only a proof passes. */
+  | { readonly kind: 'declared'; readonly bounds: Scope }
   | { readonly kind: 'fact'; readonly fact: LedgerFact };
 
 /** An entry about one property. */
@@ -39,20 +39,6 @@ export interface FoundRun extends Claim {
 export interface NoRun extends Claim {
   readonly kind: 'no run';
   readonly within: Scope;
-  /**
-   * Which limits of the scope Faultline has chosen, and not the user. Only these must reach a minimum for
-   * `holds in bounds`.
-   */
-  readonly chosen?: readonly (keyof Scope)[];
-  /**
-   * Present if Faultline has chosen budgets. It lists the stimuli and timers that are limited. Each process may take
-   * each of them `max` times, and `holds in bounds` needs a `max` of at least `least`.
-   */
-  readonly budget?: {
-    readonly sources: readonly WorkSource[];
-    readonly max: number;
-    readonly least: number;
-  };
   readonly notes?: ResultNotes;
 }
 
@@ -68,11 +54,6 @@ export interface Suspicion extends Claim {
    * or after these moments.
    */
   readonly violation?: GridViolation;
-  /**
-   * Present if the suspected bug needs a counter to reach this value. Such a suspicion only keeps a property from
-   * passing within limits that Faultline has chosen, and not within the user's own.
-   */
-  readonly behind?: number;
   readonly notes?: ResultNotes;
 }
 
@@ -88,6 +69,8 @@ export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
    * only tried some of those later times.
    */
   readonly needsLaterTimes?: boolean;
+  /** True if the user's horizon has cut off the run, so that no later time was tried. */
+  readonly isCutOff?: boolean;
 }
 
 /**
@@ -103,23 +86,20 @@ export interface Undecided extends Claim {
 /** The explanations that an entry passes on to the result of its property, such as why the verdict is unknown. */
 export type ResultNotes = Pick<PropertyResult, 'why' | 'cutOff' | 'copiesMax'>;
 
-/** What a search has learned that can change a verdict. A `ModelFact`, in contrast, only guides the schedule. */
+/** What a search has learned that can change a result. A `ModelFact`, in contrast, only guides the schedule. */
 export type LedgerFact =
-  /**
-   * The model has a delay, such as a timeout or a lease, measured in the declared ticks. A horizon that Faultline has
-   * chosen only suffices for `holds in bounds` if it reaches `endMs`.
-   */
-  | { readonly kind: 'wait'; readonly wait: StartedWait; readonly endMs: number }
+  /** The zone search could only decide the property with a run in which a counter gets to `behind`, and has found none. */
+  | { readonly kind: 'ceiling'; readonly property: string; readonly behind: number }
   /**
    * The climb has looked beyond the check's limits. It has continued the runs that a bound cut off before their
    * liveness goal, and has raised a counter as high as `most`.
    */
   | { readonly kind: 'climbed'; readonly most: number }
   /**
-   * The code compares times with no other durations than `allMs`. The zone search reports this if it could analyze all
-   * the code that it has met.
+   * No comparison of two times changes its answer at another distance than `changesMs`. The zone search reports this
+   * if it could analyze all the code that it has met.
    */
-  | { readonly kind: 'thresholds'; readonly allMs: readonly number[] };
+  | { readonly kind: 'thresholds'; readonly changesMs: readonly number[] };
 
 /** All entries of a check. A single entry decides nothing, because another entry may overrule it. */
 export type Ledger = readonly LedgerEntry[];

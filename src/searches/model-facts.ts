@@ -90,8 +90,10 @@ export interface CompletedBound {
 /** The highest budgets that the check has chosen, and within which it has covered all runs. */
 export interface CompletedBudgets {
   readonly kind: 'completed budgets';
-  /** Whether the budgets are high enough for `holds in bounds`, and no property is unknown within them. */
-  readonly isPassing: boolean;
+  /** How often each process may take each limited stimulus or timer. */
+  readonly max: number;
+  /** Whether no property is undecided within the budgets, so that the check can offer them. */
+  readonly coversAll: boolean;
   /** The transitions that the runs within the budgets take, by their names in `Reached.transitions`. */
   readonly reached: () => ReadonlySet<string>;
   /**

@@ -183,7 +183,8 @@ export function eventsMaxOf(
   { protocol, parameters }: Model,
   options: AsyncCheckOptions,
 ): number | undefined {
-  const declared = options.depthMax === undefined ? protocol.eventsMaxFor?.(parameters) : undefined;
+  const declared =
+    options.depthMax === undefined ? protocol.boundsFor?.(parameters).eventsMax : undefined;
   const eventsMax = options.eventsMax ?? declared;
   if (eventsMax === undefined) return undefined;
   if (!Number.isInteger(eventsMax) || eventsMax < 0) {

@@ -26,8 +26,8 @@ export interface CheckOptions
   readonly search?: SearchOptions['search'] | 'auto';
   /**
    * Lets each process take some stimuli or timers at most this often, such as `{ writer: { begin: 3 } }`. They add to
-   * the protocol's `budgets`, and replace those of the same sources. If something still keeps growing, a check chooses
-   * further budgets itself.
+   * the protocol's `budgets`, and replace those of the same sources. If something still keeps growing, the verdict is
+   * `unknown`, and offers further budgets.
    */
   readonly budgets?: Budgets | undefined;
   /**
@@ -35,6 +35,16 @@ export interface CheckOptions
    * By default, it is the protocol's `eventsMax`.
    */
   readonly eventsMax?: number | undefined;
+  /**
+   * If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each message in flight. By
+   * default, it is the protocol's `copiesMax`.
+   */
+  readonly copiesMax?: number | undefined;
+  /**
+   * If the code reads the clock and has no proof, the check passes although waits of more milliseconds are only sampled.
+   * By default, it is the protocol's `sampledAfterMs`.
+   */
+  readonly sampledAfterMs?: number | undefined;
   /** Checks only the properties with these names. By default, all. */
   readonly only?: readonly string[] | undefined;
   /**

@@ -10,13 +10,11 @@ import { checkText } from '../api/reports.ts';
 import { shortestTrap, trapLines } from '../report/text/check-text.ts';
 import { doubtLines } from '../report/text/doubts.ts';
 import { ruledOutTexts } from '../report/text/model-text.ts';
-import { climbedText } from '../report/text/growth-text.ts';
-import { scopeText } from '../report/text/scope-text.ts';
 import { plainPalette, sectionsText } from '../report/text-layout.ts';
 import { CheckDeadline } from './check-deadline.ts';
 import { shareTraceText } from './shared-page.ts';
 import type { CheckOptions } from '../searches/options.ts';
-import { hasChosenBudgets, type CheckResult } from '../check/result.ts';
+import type { CheckResult } from '../check/result.ts';
 
 /**
  * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram of each
@@ -24,13 +22,13 @@ import { hasChosenBudgets, type CheckResult } from '../check/result.ts';
  *
  * Works with any test runner, because it throws an error. Violations declared in `expectations` are accepted. Reaching
  * a limit before every verdict is known is a failure. So is a check that the test has no time for: the message then says what
- * grows. If Faultline has chosen the scope, one line on the console names it. It also warns on the console of every doubt that `faultline check` tells, such as
+ * grows. If the check needs a bound that you haven't declared, the message has the line that accepts it. It warns on the console of every doubt that `faultline check` tells, such as
  * a property that could not have failed, or a write to a variable outside the charts.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation, faults, limits. For a large model, add `search: 'auto'`.
  * @returns The result of the check, for more assertions, such as the number of distinct states.
- * @throws Error unless the verdict is `holds` or `holds in bounds`; FaultlineError and SpecError like `checkSync`.
+ * @throws Error if the verdict is `violated` or `unknown`; FaultlineError and SpecError like `checkSync`.
  *
  * @example
  * it('holds for two participants, one of which may crash', () => {
@@ -49,8 +47,7 @@ export function expectHolds(protocol: Protocol, options: CheckOptions = {}): Che
     {},
   ) as FinishedPlan;
   const { verdict } = result;
-  if (verdict === 'holds' || verdict === 'holds in bounds') {
-    tellBound(result);
+  if (verdict !== 'violated' && verdict !== 'unknown') {
     warnOfDoubts(explained);
     return result;
   }
@@ -119,15 +116,6 @@ const textOptions = { columns: 80, unicode: true, palette: plainPalette };
 /** None of them returns a promise. */
 function abilities(): Abilities {
   return { search: searchAtOnce, variables: new SharedVariables() };
-}
-
-function tellBound(result: CheckResult): void {
-  const { model, bound, properties, aging } = result;
-  const hasGrid = properties.some(({ scope }) => scope?.grid !== undefined);
-  const isOwnGrid = aging === undefined && model.time.horizon !== undefined;
-  const isChosen = bound?.isChosen === true || hasChosenBudgets(result) || (hasGrid && !isOwnGrid);
-  if (result.verdict !== 'holds in bounds' || !isChosen) return;
-  console.info(`"${model.protocol.id}" holds ${scopeText(result)}.${climbedText(result)}`);
 }
 
 function warnOfDoubts(result: ExplainedCheck): void {

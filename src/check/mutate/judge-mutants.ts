@@ -19,12 +19,7 @@ import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 import { isOddDelay } from '../../engine/system/time/clock.ts';
 import { countedEventsOf } from '../../engine/verdict/run-bound.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import type {
-  PropertyResult,
-  SearchOptions,
-  SearchResult,
-  Verdict,
-} from '../../engine/verdict/verdict.ts';
+import type { PropertyResult, SearchOptions, SearchResult } from '../../engine/verdict/verdict.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { getOrMake } from '../../base/maps.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
@@ -123,7 +118,7 @@ const refusals = /^FL(?:1|21[01]|4)/;
 export class Original {
   /** The original model. It has a horizon if it reads the clock, because runs are compared in real time. */
   readonly model: Model;
-  readonly result: SearchResult & { readonly verdict: Verdict };
+  readonly result: ReturnType<typeof verdictsOf>;
   /** The properties that can catch a mutant: those that the original satisfies, as it should. */
   readonly holding: readonly string[];
   readonly #declared: Model;

@@ -1,3 +1,4 @@
+import type { CheckResult } from '../result.ts';
 import {
   startJob,
   stopWhen,
@@ -111,12 +112,7 @@ export interface MutateResult {
    * The check of the unchanged model. Undefined if it was interrupted. Mutants are only checked if this check is
    * complete.
    */
-  readonly original:
-    | (SearchResult & {
-        /** The verdict of the unchanged protocol. */
-        readonly verdict: Verdict;
-      })
-    | undefined;
+  readonly original: (SearchResult & Pick<CheckResult, 'verdict' | 'offer'>) | undefined;
   readonly mutants: readonly MutantResult[];
   /**
    * For each property that holds in the unchanged protocol, how many mutants it has caught. Other properties can't

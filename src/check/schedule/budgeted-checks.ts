@@ -3,7 +3,6 @@
  * these checks has a schedule of its own, with the usual provers.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
-import { horizonFor } from '../../engine/system/time/horizon.ts';
 import type { CheckProgress, CutOff, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { endsSearch } from '../../engine/verdict/verdict.ts';
 import { budgetsFrom, listBudgets } from '../../protocol/budgets.ts';
@@ -18,7 +17,7 @@ import {
   type SlicedSearch,
   type SearchStatus,
 } from '../../searches/sliced-search.ts';
-import { budgetMin, judge, ofKind } from '../ledger.ts';
+import { judge, ofKind } from '../ledger.ts';
 import type { CheckOutcome } from '../result.ts';
 import { Scheduler } from './schedule.ts';
 import { SourceChoice } from './source-choice.ts';
@@ -30,7 +29,7 @@ import type { SearchPolicy } from './search-policy.ts';
 import { workLimits } from './work-limits.ts';
 
 /**
- * Before a timed model passes within budgets, an extra check with this many times the budget visits its short runs. A
+ * In a timed model, an extra check with this many times the budget visits its short runs. A
  * bug may need one process to repeat a stimulus more often than a full check can allow all processes to. No other
  * search would find such a bug if it lies between two ticks.
  */
@@ -39,6 +38,8 @@ const shortRunsFactor = 4;
 const setupWork = 30_000;
 /** The check with the next higher budget is expected to take at least this many times the work of the last check. */
 const growthFactorMin = 1.5;
+/** The budget keeps doubling while that multiplies the work of the searches by at most this factor. */
+const cheapFactor = 4;
 
 /** How a check with budgets has ended. */
 type Ending =
@@ -62,7 +63,7 @@ export class BudgetedChecks implements SlicedSearch {
   isAtMilestone = false;
   isInSlice = false;
   readonly #ledger: CheckLedger;
-  readonly #mayPass: () => boolean;
+  readonly #mayOffer: () => boolean;
   readonly #rest: Pausable<void>;
   /** The counterexamples and witnesses that the checks with budgets have found, and their unconfirmed violations. */
   #findings: Ledger = [];
@@ -76,11 +77,11 @@ export class BudgetedChecks implements SlicedSearch {
   #shortRunsStart: number | undefined;
 
   /**
-   * @param mayPass - Whether the model still seems to keep growing, so that a pass within budgets is the best result.
+   * @param mayOffer - Whether the model still seems to keep growing, so that an offer of budgets is the best result.
    */
-  constructor(ledger: CheckLedger, mayPass: () => boolean) {
+  constructor(ledger: CheckLedger, mayOffer: () => boolean) {
     this.#ledger = ledger;
-    this.#mayPass = mayPass;
+    this.#mayOffer = mayOffer;
     this.#rest = this.#chooseSources();
   }
 
@@ -103,7 +104,7 @@ export class BudgetedChecks implements SlicedSearch {
     choice.addRun((ledger.fact('growth') ?? ledger.fact('growing list'))!.growth.sources());
     for (let sources = choice.next(); sources !== undefined; sources = choice.next()) {
       const ending = yield* this.#raiseBudget(sources);
-      if (ending.kind === 'checked' || this.#completed?.isPassing === true) return;
+      if (ending.kind === 'checked' || this.#completed?.coversAll === true) return;
       if (ending.kind === 'grows') {
         // The model still grows although these stimuli and timers have budgets, so discard the last completed check
         // with them. Its result would advise a higher budget, which no check can finish.
@@ -114,13 +115,14 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   /**
-   * Checks the model again and again, with a budget for some stimuli and timers that rises from 1: see {@link
-   * nextBudget}. Returns how the last check has ended.
+   * Checks the model again and again, with a budget for some stimuli and timers that rises from 1. It doubles while
+   * that is cheap, and then rises by a quarter. Returns how the last check has ended.
    */
   *#raiseBudget(sources: readonly GrowthSource[]): Pausable<Ending> {
     let lastWork: number | undefined;
     let needsShortRuns = this.#ledger.model.time.timeouts === 'timed';
-    for (let max = 1; ; max = nextBudget(max, this.#leastBudget(sources))) {
+    let isDoubling = true;
+    for (let max = 1; ;) {
       const workBefore = this.work;
       const ending = yield* this.#check(
         sources,
@@ -129,17 +131,15 @@ export class BudgetedChecks implements SlicedSearch {
       );
       if (ending.kind !== 'checked') return ending;
       const { outcome } = ending;
-      const least = this.#leastBudget(sources);
-      const scopes = scopesIn(outcome, { sources, max, least });
+      const scopes = scopesIn(outcome);
       const isRefuted = this.#noteFindings(outcome);
       if (isRefuted && this.#ledger.options.keepGoing !== true) return ending;
       if (outcome.ending !== 'complete' || !outcome.isExplored) return { kind: 'too large' };
-      if (this.#completed?.isPassing === true && isWeaker(scopes, this.#completed.scopes))
+      if (this.#completed?.coversAll === true && isWeaker(scopes, this.#completed.scopes))
         return ending;
       const work = this.work - workBefore;
-      const isPassing =
-        max >= least && outcome.properties.every(({ verdict }) => verdict !== 'unknown');
-      if (isPassing && needsShortRuns && outcome.constrainedStates > 0) {
+      const coversAll = outcome.properties.every((one) => one.verdict !== 'unknown' || one.scope);
+      if (coversAll && max > 1 && needsShortRuns && outcome.constrainedStates > 0) {
         needsShortRuns = false;
         if (yield* this.#isRefutedInShortRuns(sources, max)) return ending;
       }
@@ -148,10 +148,13 @@ export class BudgetedChecks implements SlicedSearch {
         kind: 'completed budgets',
         outcome,
         scopes,
-        isPassing,
+        max,
+        coversAll,
         reached: once(() => exercisedTransitions(outcome)),
         nextWork: this.work - this.#shortRunsWork + nextWork,
       };
+      isDoubling &&= lastWork === undefined || isCheapRise(lastWork, work);
+      max += isDoubling ? max : Math.ceil(max / 4);
       lastWork = work;
       if (outcome.constrainedStates === 0) return ending;
       yield;
@@ -166,19 +169,6 @@ export class BudgetedChecks implements SlicedSearch {
     this.#shortRunsStart = undefined;
     const runs = ofKind(this.#findings, 'run');
     return options.keepGoing !== true && runs.some(({ property }) => endsSearch(model, property));
-  }
-
-  /**
-   * The lowest budget for these stimuli and timers with which a property can hold in bounds. In a timed model, time
-   * stops when a timer exceeds its budget. So the budget of a timer must last for twice the model's longest delay.
-   */
-  #leastBudget(sources: readonly GrowthSource[]): number {
-    const { model, reached } = this.#ledger;
-    const { timeouts, tick = 1 } = model.time;
-    if (timeouts !== 'timed') return budgetMin;
-    const horizonMs = tick * horizonFor(model, reached.longestWait?.ticks ?? 0);
-    const delayMs = Math.min(...sources.map((one) => one.delayMs ?? Infinity));
-    return Math.max(budgetMin, Math.floor(horizonMs / delayMs));
   }
 
   *#check(sources: readonly GrowthSource[], max: number, workMax: number): Pausable<Ending> {
@@ -229,6 +219,8 @@ export class BudgetedChecks implements SlicedSearch {
         ...{ statesMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue },
         search: 'auto',
         agesFirst: true,
+        copiesMax: options.copiesMax,
+        sampledAfterMs: options.sampledAfterMs,
         isBrief: true,
         onProgress: (progress) => (this.#progress = { ...progress, budget: max }),
       },
@@ -269,7 +261,7 @@ export class BudgetedChecks implements SlicedSearch {
   outcome(): SearchOutcome | undefined {
     // Closing the generator makes the running check hand over its counterexamples, and free its states.
     if (this.#running !== undefined) this.#rest.return();
-    if (this.#completed === undefined || !this.#mayPass()) return undefined;
+    if (this.#completed === undefined || !this.#mayOffer()) return undefined;
     const { outcome, scopes } = this.#completed;
     const properties = outcome.properties.map((one) => withSuspects(one));
     return { ...(outcome as SearchOutcome), properties, ledger: scopes, run: undefined };
@@ -280,12 +272,8 @@ export class BudgetedChecks implements SlicedSearch {
   }
 }
 
-/**
- * The budget to try after `max`. It doubles up to `least`, the lowest budget with which a property can hold in bounds,
- * and then rises by a quarter.
- */
-function nextBudget(max: number, least: number): number {
-  return max < least ? Math.min(2 * max, least) : max + Math.ceil(max / 4);
+function isCheapRise(lastWork: number, work: number): boolean {
+  return work - setupWork <= cheapFactor * (lastWork - setupWork);
 }
 
 /** What keeps growing in spite of the budgets, unless a search may still prove the model. */
@@ -303,21 +291,13 @@ function runsIn(entries: Ledger): readonly FoundRun[] {
   return ofKind(entries, 'run').map((run) => ({ ...run, isShortest: false }));
 }
 
-/**
- * The entries for the properties that hold in a check with budgets, marked as resting on budgets that Faultline has
- * chosen.
- */
-function scopesIn(
-  { ledger = [], properties }: CheckOutcome,
-  budget: NonNullable<NoRun['budget']>,
-): readonly NoRun[] {
+/** The entries for the properties that have no counterexample in a check with budgets. */
+function scopesIn({ ledger = [], properties }: CheckOutcome): readonly NoRun[] {
   return properties.flatMap((result) => {
     const { entry } = judge(ledger, result.name, showsWitness(result.kind));
     if (entry?.kind !== 'no run') return [];
-    if (result.verdict !== 'holds in bounds') return entry;
     const { cutOff } = withSuspects(result);
-    const notes = { ...entry.notes, ...(cutOff && { cutOff }) };
-    return { ...entry, chosen: ['budgets' as const], budget, notes };
+    return { ...entry, notes: { ...entry.notes, ...(cutOff && { cutOff }) } };
   });
 }
 
@@ -337,7 +317,7 @@ function isWeaker(scopes: readonly NoRun[], earlier: readonly NoRun[]): boolean 
  * that the climb continues it without budgets and looks for a livelock.
  */
 function withSuspects(result: PropertyResult): PropertyResult {
-  if (result.cutOff === undefined || result.verdict !== 'holds in bounds') return result;
+  if (result.cutOff === undefined || result.scope === undefined) return result;
   const { trace } = result.cutOff;
   const suspects = trace
     ? [{ initial: trace.initial, actions: trace.steps.map(({ action }) => action) }]

@@ -3,11 +3,12 @@ import type { FaultlineError } from '../../base/errors.ts';
 import type { SharedSteps } from '../../engine/system/shared-steps.ts';
 import { endsSearch, type Scope } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
-import type { FoundRun, Ledger } from '../../searches/ledger-entry.ts';
+import type { FoundRun, Ledger, LedgerEntry } from '../../searches/ledger-entry.ts';
 import type { FactOf, ModelFact } from '../../searches/model-facts.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { EarlyEnding } from '../../searches/outcome.ts';
 import { Reached } from '../../searches/reached.ts';
+import { declaredScope, isDeclared } from '../declared-bounds.ts';
 import { missesMoments } from '../outcome-entries.ts';
 import { isWhole, ofKind, resultsFrom, wrongProofsIn } from '../ledger.ts';
 import type { SchedulerSettings } from './scheduler-settings.ts';
@@ -25,6 +26,8 @@ export class CheckLedger {
   readonly model: Model;
   readonly options: AsyncCheckOptions;
   readonly settings: SchedulerSettings;
+  /** The entry with the bounds that the user has declared. */
+  readonly declaration: LedgerEntry & { readonly kind: 'declared' };
   readonly variants: Variant[] = [];
   /** Every search that has been due, in the order in which they became due. */
   readonly searches: ScheduledSearch[] = [];
@@ -51,6 +54,7 @@ export class CheckLedger {
     this.model = model;
     this.options = options;
     this.settings = settings;
+    this.declaration = { kind: 'declared', bounds: declaredScope(model, options) };
     this.reached = new Reached(model);
     this.steps = settings.steps;
   }
@@ -103,9 +107,9 @@ export class CheckLedger {
     return this.searches.some(({ state, share }) => state === 'running' && share === shares.lead);
   }
 
-  /** Whether every open property holds within the budgets that the check has chosen. */
-  get passesInBudgets(): boolean {
-    return this.fact('completed budgets')?.isPassing === true;
+  /** Whether no open property has a counterexample or is undecided within the budgets that the check has chosen. */
+  get isCoveredInBudgets(): boolean {
+    return this.fact('completed budgets')?.coversAll === true;
   }
 
   /**
@@ -115,9 +119,11 @@ export class CheckLedger {
   get entries(): Ledger {
     const entries = entriesOfSearches(this.searches);
     const scopes = ofKind(entries, 'no run');
-    const hasChosenLimit = scopes.some(({ chosen = [] }) => chosen.length > 0);
+    const hasChosenLimit = scopes.some(
+      ({ within }) => !isDeclared(within, this.declaration.bounds),
+    );
     const restsOnBudgets =
-      this.stop === undefined && this.passesInBudgets && scopes.some(({ budget }) => budget);
+      this.stop === undefined && this.isCoveredInBudgets && this.last('budgets')!.scopes.length > 0;
     const stops = this.variants.flatMap((variant): Ledger => {
       const { timing, limit } = variant;
       if (limit === undefined || variant.isOver) return [];
@@ -132,7 +138,7 @@ export class CheckLedger {
       if (timing === 'horizon' && this.isDecidedByAging) return [];
       return [{ kind: 'stopped', by: limit }];
     });
-    return [...entries, ...stops];
+    return [this.declaration, ...entries, ...stops];
   }
 
   /** The properties that have neither a counterexample or witness, nor a proof. */
@@ -140,25 +146,23 @@ export class CheckLedger {
     const entries = entriesOfSearches(this.searches);
     const distrusted = wrongProofsIn(entries).map(({ by }) => by);
     const proofs = ofKind(entries, 'no run').filter(
-      (entry) => isWhole(entry) && !distrusted.includes(entry.by),
+      (entry) => isWhole([this.declaration], entry) && !distrusted.includes(entry.by),
     );
     const closed = new Set([...ofKind(entries, 'run'), ...proofs].map(({ property }) => property));
     return Object.keys(this.model.properties).filter((name) => !closed.has(name));
   }
 
   /**
-   * The scopes within which the unproved properties hold in bounds. Undefined unless all unproved properties hold in
-   * bounds.
+   * The scopes within which the unproved properties have no counterexample. Undefined unless each of them has one.
    */
-  get passingScopes(): readonly Scope[] | undefined {
+  get coveredScopes(): readonly Scope[] | undefined {
     if (!this.searches.some(({ outcome }) => outcome?.isExplored)) return undefined;
     const { unproved } = this;
     const results = resultsFrom(this.entries, this.model).filter(({ name }) =>
       unproved.includes(name),
     );
-    const passes =
-      results.length > 0 && results.every(({ verdict }) => verdict === 'holds in bounds');
-    return passes ? results.map(({ scope }) => scope!) : undefined;
+    const isCovered = results.length > 0 && results.every(({ scope }) => scope !== undefined);
+    return isCovered ? results.map(({ scope }) => scope!) : undefined;
   }
 
   /** The counterexamples at which a check stops, unless `keepGoing` is set. */
@@ -202,7 +206,6 @@ export class CheckLedger {
 
   /**
    * Whether some delay of the model, such as a timeout, is at least as long as the horizon that Faultline has chosen.
-   * That horizon is then too short for the verdict `holds in bounds`.
    */
   get outlastsHorizon(): boolean {
     const waitTicks = this.reached.longestWait?.ticks ?? 0;

@@ -9,18 +9,18 @@ import { SpecError } from '../../engine/verdict/trace.ts';
 import type { AgingResult, PropertyResult, Verdict } from '../../engine/verdict/verdict.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { groupedBy } from '../../base/maps.ts';
+import { budgetFor, limitingBudgets, listBudgets } from '../../protocol/budgets.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { verdictOnProperties } from '../conclude.ts';
+import { isDeclared } from '../declared-bounds.ts';
 import { endlessWait, type Doubt } from '../doubts.ts';
 import { missesMoments } from '../outcome-entries.ts';
 import {
-  budgetMin,
   confirmationsOf,
   isFullScope,
   judge,
   ofKind,
   resultsFrom,
-  shortfallOf,
   wrongProofsIn,
 } from '../ledger.ts';
 import {
@@ -306,7 +306,7 @@ function confirmedGrowth(
 
 /**
  * Completes the outcome of a check that Faultline has limited by budgets or a bound on runs. It adds the values that
- * keep growing, the highest bound that was fully searched, and a doubt about transitions that only longer runs take.
+ * keep growing, and the highest bound that was fully searched.
  */
 function withChosenBound(
   ledger: CheckLedger,
@@ -314,7 +314,6 @@ function withChosenBound(
   outcome: CheckOutcome,
 ) {
   const completed = searches.find((one) => one.knows('completed bound'))?.fact('completed bound');
-  const { transitions } = ledger.reached;
   // In a timed model, a chosen bound on runs only serves to find bugs, so the result doesn't report it.
   const bound =
     ledger.model.time.timeouts === 'timed' ? undefined : (completed?.bound ?? outcome.bound);
@@ -324,19 +323,12 @@ function withChosenBound(
       ? outcome.growth
       : setsWithEqualItems(completed.outcome.knownSteps[0]!.tables);
   const isMain = ({ what }: Growth) => what === main[0]?.what;
-  const within =
-    outcome.ending === 'complete'
-      ? (completed?.reached ?? exercisedTransitions(outcome))
-      : transitions;
-  const names = [...transitions].filter((name) => !within.has(name));
-  const beyond: Doubt[] = names.length === 0 ? [] : [{ kind: 'beyond bound', names }];
   return {
     ...outcome,
     growth: [
       ...(known.some(isMain) ? known.filter(isMain) : main),
       ...known.filter((one) => !isMain(one)),
     ],
-    doubts: [...(outcome.doubts ?? []), ...beyond],
     ...(bound && { bound: { ...bound, isChosen: true } }),
   };
 }
@@ -376,18 +368,6 @@ function endingOf(ledger: CheckLedger, main: CheckOutcome, { entries, verdict }:
 
 function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, found: Judged) {
   const { entries, properties, verdict, grounds } = found;
-  const ofLimits = ofKind(verdict === 'unknown' ? counted.scopes : [], 'no run')
-    .flatMap((one) => shortfallOf(entries, one) ?? [])
-    .slice(0, 1)
-    .map((one): Doubt => {
-      if (one.kind === 'endless wait') return endlessWait(main.model, one.wait);
-      if (one.kind === 'short bound') return { ...one, bound: main.bound! };
-      return {
-        ...one,
-        parameters: main.model.parameters,
-        wait: one.least > budgetMin ? ledger.reached.longestWait : undefined,
-      };
-    });
   const finer = grounds.find(
     ({ entry, from }) =>
       from?.variant.timing === 'finer grid' &&
@@ -398,10 +378,15 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
   const wrong = wrongProofsIn(entries);
   const { tick: tickMs = 1 } = ledger.model.time;
   const isOpen = verdict === 'unknown' && counted.timing !== 'budgets';
-  const undecided = isOpen && undecidedDoubt(ledger, main, ofLimits.length > 0);
+  const undecided = isOpen && undecidedDoubt(ledger, main);
   return [
-    ...(main.doubts ?? []),
-    ...(undecided ? [undecided] : ofLimits),
+    // An inner check has the chosen budgets as its own, and the outer check looks beyond all its bounds.
+    ...(main.doubts ?? []).filter(
+      ({ kind }) => kind !== 'unused budgets' && kind !== 'beyond bound',
+    ),
+    ...(undecided ? [undecided] : waitBeyondHorizon(ledger, found)),
+    ...transitionsBeyondBound(ledger, found),
+    ...unusedBudgets(ledger, main, found),
     ...(finer ? [{ kind: 'finer grid', tickMs, finerMs: finer } as const] : []),
     ...(wrong.length === 0
       ? []
@@ -409,11 +394,43 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
   ];
 }
 
+/** The doubt about a delay that outlasts the horizon which the check offers. */
+function waitBeyondHorizon({ model, reached }: CheckLedger, { properties }: Judged): Doubt[] {
+  const wait = reached.longestWait;
+  const isBeyond = ({ verdict, scope }: PropertyResult) =>
+    verdict === 'unknown' &&
+    wait!.ticks * (model.time.tick ?? 1) >= (scope?.grid?.untilMs ?? Infinity);
+  return wait && properties.some(isBeyond) ? [endlessWait(model, wait)] : [];
+}
+
+/** The doubt about the transitions that only runs beyond the offered bound have taken. */
+function transitionsBeyondBound(ledger: CheckLedger, found: Judged): Doubt[] {
+  const offered = found.grounds.find(
+    ({ entry }) => entry.kind === 'no run' && !isDeclared(entry.within, ledger.declaration.bounds),
+  )?.from;
+  if (found.verdict !== 'unknown' || offered?.outcome === undefined) return [];
+  const within = offered.fact('completed bound')?.reached ?? exercisedTransitions(offered.outcome);
+  const names = within.size === 0 ? [] : [...ledger.reached.transitions.difference(within)];
+  return names.length === 0 ? [] : [{ kind: 'beyond bound', names }];
+}
+
+/** The doubt about the user's budgets that have cut off no run of a complete search. */
+function unusedBudgets(ledger: CheckLedger, main: CheckOutcome, { verdict }: Judged): Doubt[] {
+  const { protocol, parameters } = ledger.model;
+  if (verdict === 'violated' || !main.isExplored) return [];
+  const limiting = limitingBudgets(main.model);
+  const names = [protocol.budgetsFor?.(parameters), ledger.options.budgets]
+    .flatMap((budgets) => listBudgets(budgets))
+    .filter((one) => budgetFor(limiting, one) === Infinity)
+    .map(({ role, name }) => `${role}.${name}`);
+  return names.length === 0 ? [] : [{ kind: 'unused budgets', names: [...new Set(names)] }];
+}
+
 /**
  * The doubt that says why zones have failed, for a model that is also too large for ticks. It replaces the advice to
  * raise a bound or the horizon, which wouldn't help.
  */
-function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolean) {
+function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome) {
   const zones = ledger.last('zones')?.first;
   const { zones: { why } = {}, hindrance } = zones?.outcome ?? {};
   const isCut = ledger.variants.some(({ limit, isOver }) => limit && !isOver);
@@ -426,7 +443,7 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome, isShort: boolea
   const isTooLarge =
     ledger.reached.hasRealDurations || (aged && [aged, ledger.primary].some(hasGivenUp));
   const doubt: Doubt = { kind: 'undecided', why, hindrance };
-  return isTooLarge && (main.hasGivenUp ?? isShort) ? doubt : undefined;
+  return isTooLarge && (main.hasGivenUp ?? ledger.outlastsHorizon) ? doubt : undefined;
 }
 
 /**

@@ -60,6 +60,7 @@ export function furtherVariant(
     // Of the added variants, only aging gets the caller's `statesMax`. Further grids end within seconds anyway, and a
     // limit on their states would only turn a pass into `unknown`.
     statesMax: timing === 'aging' ? statesMax : undefined,
+    copiesMax: ledger.options.copiesMax,
     ...{ eventsMax, depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant },
   };
   const onBetweenTicks = () => void (variant.tellsHalfTicks = true);

@@ -115,7 +115,7 @@ export function shareOfProver(search: ScheduledSearch): WorkShare {
 }
 
 function isSurpassedByBudgets({ timing, ledger }: Variant): boolean {
-  const hasBudgets = triesBudgets(ledger) || ledger.passesInBudgets;
+  const hasBudgets = triesBudgets(ledger) || ledger.isCoveredInBudgets;
   return timing === 'horizon' && hasBudgets && ledger.knows('growth');
 }
 
@@ -124,7 +124,7 @@ function isSurpassedByBudgets({ timing, ledger }: Variant): boolean {
  * Returns whether this variant is the one that is less likely to give the result.
  */
 function isSecondChoice({ timing, ledger }: Variant): boolean {
-  // If a delay of the model outlasts the horizon, that horizon is too short to pass, so aging is preferred.
+  // If a delay of the model outlasts the horizon, that horizon can show little, so aging is preferred.
   // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
   if (ledger.outlastsHorizon) return timing === 'horizon';
   // If no delay outlasts the horizon, the search up to the horizon is preferred to aging, because the library and

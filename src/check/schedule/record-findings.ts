@@ -4,15 +4,12 @@
  */
 import { judges } from '../../engine/refinement.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
-import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { System } from '../../engine/system/system.ts';
-import type { Wait } from '../../engine/system/time/clock-reads.ts';
 import { hasLeftConstraint } from '../../engine/system/time/horizon.ts';
 import { inRealTime } from '../../searches/aging/real-time.ts';
-import { longestWaitIn } from '../../engine/verdict/time.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import { entriesOf, onGrid } from '../outcome-entries.ts';
+import { atHorizon, entriesOf, onGrid } from '../outcome-entries.ts';
 import { isFullScope } from '../ledger.ts';
 import {
   isCutShort,
@@ -87,7 +84,7 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
   search.outcome = outcome;
   // Of two equally good traces, the result shows the one whose entry comes first. So the outcome's entries go first,
   // because its trace fits the numbers of states that it reports.
-  search.entries = [...entries, ...startedWaitsIn(variant, outcome), ...search.entries];
+  search.entries = [...entries, ...search.entries];
 }
 
 /**
@@ -114,7 +111,8 @@ function restated(
   }
   // The entry needs no limit to a grid if it comes from zones, which cover every moment, or if the user has declared a
   // horizon, and so asks only about whole ticks up to it.
-  if (ledger.model.time.horizon !== undefined || timing === 'zones') return [entry];
+  if (timing === 'zones') return [entry];
+  if (ledger.model.time.horizon !== undefined) return [atHorizon(entry, model)];
   return onOwnGrid(variant, entry, outcome);
 }
 
@@ -140,11 +138,11 @@ function onOwnGrid(
   if (entry.kind !== 'no run') return [entry];
   if (timing === 'finer grid' && (entry.within.events ?? entry.within.depth) !== undefined)
     return [];
-  // The horizon only counts as a limit that Faultline has chosen if some run has reached it. The user's own bound may
-  // end all runs earlier.
+  // The horizon only limits the scope if some run has reached it. The user's own bound may end all runs earlier.
   const tables = exploredTables(outcome!);
-  const isCut = model.time.horizon !== undefined && (tables.length === 0 || tables.some(isAtEnd));
-  return [isCut ? { ...entry, chosen: [...(entry.chosen ?? []), 'grid'] } : entry];
+  if (model.time.horizon === undefined || tables.length === 0 || tables.some(isAtEnd))
+    return [entry];
+  return [{ ...entry, within: { ...entry.within, grid: { tickMs: model.time.tick ?? 1 } } }];
 }
 
 function exploredTables({ knownSteps }: SearchOutcome): readonly ProcessTable[] {
@@ -153,45 +151,6 @@ function exploredTables({ knownSteps }: SearchOutcome): readonly ProcessTable[] 
 
 function isAtEnd(table: ProcessTable): boolean {
   return Array.from({ length: table.localCount }).some((_, local) => table.isAtHorizon(local));
-}
-
-/**
- * Ledger entries for the delays, such as timeouts, that have begun before a horizon that Faultline has chosen. That
- * horizon only suffices for `holds in bounds` if these delays also end within it.
- */
-function startedWaitsIn({ timing, model }: Variant, outcome: SearchOutcome): Ledger {
-  if (timing !== 'horizon' && timing !== 'longer grid') return [];
-  const { tick = 1 } = model.time;
-  const started = exploredTables(outcome).flatMap(({ clockReads }) => [
-    ...clockReads.firstWaits.values(),
-  ]);
-  return [
-    ...waitFromStart(outcome.waits?.longest, tick),
-    ...started.map((wait): LedgerEntry => {
-      const endMs = Math.floor(wait.from + wait.ticks) * tick;
-      return { kind: 'fact', fact: { kind: 'wait', wait, endMs } };
-    }),
-  ];
-}
-
-/**
- * Adds an entry for the longest delay, such as a timeout, that a search has met. Call it before the search's tables are
- * freed.
- */
-export function addWaits(search: ScheduledSearch, tables: StateSlots): void {
-  const { model } = search.variant.ledger;
-  if (tables.model.time.tick !== model.time.tick) return;
-  const facts = waitFromStart(longestWaitIn(tables), model.time.tick ?? 1);
-  search.entries = [...search.entries, ...facts];
-}
-
-/**
- * The entry that says how far a horizon must reach for a delay that begins at time 0: one tick beyond the delay's end.
- */
-function waitFromStart(wait: Wait | undefined, tickMs: number): Ledger {
-  if (wait === undefined) return [];
-  const endMs = (Math.floor(wait.ticks) + 1) * tickMs;
-  return [{ kind: 'fact', fact: { kind: 'wait', wait: { ...wait, from: 0 }, endMs } }];
 }
 
 /**

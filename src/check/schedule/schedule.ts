@@ -8,11 +8,11 @@ import { SharedSteps } from '../../engine/system/shared-steps.ts';
 import { withBudgets } from '../../engine/system/sources.ts';
 import { fixHorizon } from '../../engine/system/time/horizon.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
-import { eventsMaxOf } from '../../searches/modes.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import { isCutShort, type SearchOutcome } from '../../searches/outcome.ts';
 import type { SlicedSearch } from '../../searches/sliced-search.ts';
 import { workOf } from '../../searches/work.ts';
+import { withDeclaredBounds } from '../declared-bounds.ts';
 import type { CheckOutcome } from '../result.ts';
 import { perform, wait, type Waiting } from '../maybe-async.ts';
 import { CheckLedger } from './check-ledger.ts';
@@ -24,7 +24,6 @@ import { bytesOfSearches, ProgressReporter } from './progress-reporter.ts';
 import {
   addOutcome,
   addTraces,
-  addWaits,
   freeStates,
   isLastSourceOfCounts,
   needsCounts,
@@ -72,8 +71,7 @@ export class Scheduler {
   readonly #reporter: ProgressReporter;
 
   constructor(model: Model, given: AsyncCheckOptions, settings: SchedulerSettings) {
-    const eventsMax = eventsMaxOf(model, given);
-    const options = eventsMax === undefined ? given : { ...given, eventsMax, agesFirst: true };
+    const options = withDeclaredBounds(model, given);
     this.#table = new PolicyTable(settings);
     this.ledger = new CheckLedger(withBudgets(model, options.budgets), options, settings);
     this.ledger.variants.push(firstVariant(this.ledger));
@@ -369,7 +367,6 @@ export class Scheduler {
   /** Takes a search out of the turns, and lets go of its threads and its states. */
   #release(search: ScheduledSearch, state: ScheduledSearch['state']): void {
     const sliced = this.#started.get(search);
-    if (sliced?.tables !== undefined) addWaits(search, sliced.tables);
     sliced?.run?.close();
     this.#started.delete(search);
     this.#credits.delete(search);

@@ -168,20 +168,20 @@ export const workLimits = {
   /** The limits for the checks with budgets that Faultline chooses if a model keeps growing. */
   budgets: {
     /**
-     * The checks with budgets get this much work together to find budgets within which all properties hold. The limit
-     * is high, because the result would otherwise be weaker or `unknown`.
+     * The checks with budgets get this much work together to decide all properties with a budget above 1. The limit is
+     * high, because many bugs need two jobs that overlap.
      */
-    untilPass: 10_000_000,
+    untilCovered: 10_000_000,
     /**
      * If other searches have taken a transition that no run within the budgets takes, the budgets are raised as long as
      * all their checks together are expected to stay below this work. A higher budget may then show a bug.
      */
     whileIncomplete: 5_000_000,
     /**
-     * Once all properties hold within some budgets, these are raised as long as all their checks together are expected
+     * Once some budgets have decided all properties, these are raised as long as all their checks together are expected
      * to stay below this work. The limit is low, because higher budgets usually only widen the scope.
      */
-    afterPass: 2_000_000,
+    usual: 2_000_000,
     /**
      * A check that gives some stimuli and timers a budget of 1 is dropped after this much work, and another set is
      * tried. If a budget of 1 takes longer, a budget of 2 is out of reach.
@@ -199,32 +199,14 @@ export const workLimits = {
     milestone: 50_000,
   },
 
-  /**
-   * The search `cheapest` stops raising its bound on timeouts and stimuli at one of these amounts of its own work. The
-   * lower the bound that it has completed, the more work it gets.
-   */
+  /** The search `cheapest` stops raising its bound on timeouts and stimuli at one of these amounts of its own work. */
   cheapest: {
-    /**
-     * The search `cheapest` stops raising its bound on timeouts and stimuli at about this much work, if that bound is
-     * far above the minimum for `holds in bounds`, or if a search that has ended has given that verdict. A higher bound
-     * would add little.
-     */
+    /** The limit if its bound is high already, or if a timed model has other bounds to offer. More would add little. */
     ample: 500_000,
-    /**
-     * The search `cheapest` stops raising its bound on timeouts and stimuli at about this much work, if that bound is
-     * high enough for `holds in bounds`. A higher bound would only widen the scope.
-     */
-    passing: 3_000_000,
-    /**
-     * The search `cheapest` gives up at this much work if its bound on timeouts and stimuli is still too low for `holds
-     * in bounds`, and the next bound wouldn't be enough either.
-     */
-    tooLow: 5_000_000,
-    /**
-     * The search `cheapest` may do up to about this much work if its next bound on timeouts and stimuli would be high
-     * enough for `holds in bounds`, because the verdict is otherwise `unknown`.
-     */
-    nearlyPassing: 20_000_000,
+    /** The limit for a timed model without other bounds to offer. Ticks use up its bound, so it rarely gets deep. */
+    timed: 3_000_000,
+    /** The limit otherwise, because each further timeout or stimulus may show a bug. */
+    usual: 5_000_000,
   },
 
   climb: {
@@ -260,15 +242,15 @@ export const workLimits = {
      */
     lateStart: 150_000_000,
     /**
-     * Random walks get this much work to look beyond budgets, or beyond a high bound on runs, before the check passes.
+     * Random walks get this much work to look beyond budgets, before the check ends.
      * That is little work, because few bugs need runs that long.
      */
-    beyondHighBound: 500_000,
+    beyondBudgets: 500_000,
     /**
-     * Random walks get this much work to look beyond a low bound on runs before the check passes, because many bugs in
+     * Random walks get this much work to look beyond a bound on runs before the check ends, because many bugs in
      * the order of events lie just beyond such a bound.
      */
-    beyondLowBound: 3_000_000,
+    beyondBound: 3_000_000,
     /**
      * If the model's longest delay outlasts the horizon that Faultline has chosen, random walks get this much work to
      * look beyond that horizon.

@@ -58,10 +58,17 @@ export const checkDeclaration = {
         statesMax: countOption('stop after n distinct states'),
         depthMax: countOption('explore paths of at most n states'),
         budget: workBudgetsOption(
-          'let each process of a role take a stimulus or a timer at most n times, such as writer.begin=3; can be repeated (default: chosen if something keeps growing)',
+          'let each process of a role take a stimulus or a timer at most n times, such as writer.begin=3; can be repeated',
         ),
         eventsMax: countOption(
           'check every run with at most n timeouts and stimuli; a timed model counts ticks instead of timeouts',
+          0,
+        ),
+        copiesMax: countOption(
+          'if messages pile up, check liveness, deadlocks and traps with at most n copies of each message in flight',
+        ),
+        sampledAfterMs: countOption(
+          'if the code reads the clock, accept that waits of over n milliseconds are only sampled',
           0,
         ),
         memoryMax: memoryOption,
@@ -168,7 +175,7 @@ export const checkDeclaration = {
     holds: 'every property holds, or is violated as the spec expects',
     violated: 'a property is violated (even with --mutation), or a machine throws',
     refused: 'error in the command line or the spec, or a file cannot be written',
-    unknown: 'the search reached a limit before it decided every property',
+    unknown: 'the search reached a limit, or needs a bound that you have not declared',
     interrupted: interruptedExit,
     closedPipe: closedPipeExit,
   },

@@ -82,6 +82,8 @@ const searchOptions = [
   'statesMax',
   'depthMax',
   'eventsMax',
+  'copiesMax',
+  'sampledAfterMs',
   'timeMax',
   'budget',
   'keepGoing',

@@ -200,6 +200,8 @@ function limitsOf(given: CheckInput): AsyncCheckOptions {
     depthMax: given.options.depthMax,
     budgets: given.options.budget,
     eventsMax: given.options.eventsMax,
+    copiesMax: given.options.copiesMax,
+    sampledAfterMs: given.options.sampledAfterMs,
     ...memoryOptions(given),
     keepGoing: given.options.keepGoing,
     shorten: given.options.shorten,

@@ -2,6 +2,7 @@ import { relative } from 'node:path';
 import type { CheckJson } from '../../report/formats/check-json.ts';
 import { copiesText, coveredText } from '../../report/text/covering-text.ts';
 import { commonScope, scopeText } from '../../report/text/scope-text.ts';
+import { optionsText } from '../../report/text/offer-text.ts';
 import { runsText } from '../../report/text/growth-text.ts';
 import { findingLines, machineSummary } from '../../report/text/machine-text.ts';
 import {
@@ -56,6 +57,8 @@ const sharedOptions = [
   'statesMax',
   'depthMax',
   'eventsMax',
+  'copiesMax',
+  'sampledAfterMs',
   'memoryMax',
   'timeMax',
   'stuck',
@@ -237,7 +240,9 @@ function resultText(check: CheckJson): string {
   const scope = { ...(grid && { grid }), ...(budgets && { budgets }) };
   const moments = (grid ?? budgets) ? `, ${scopeText({ ...check, model: check }, scope)}` : '';
   const size = check.bound ? runsText(check.bound) : counted(distinctStates, 'state');
-  return `${verdict}${names}${moments}${covered}, ${size}${doubts}`;
+  const untried = check.untried?.length ? `. Not tried: ${check.untried.join(', ')}` : '';
+  const accept = check.acceptWith ? `. To accept this bound: ${optionsText(check.acceptWith)}` : '';
+  return `${verdict}${names}${moments}${covered}, ${size}${doubts}${untried}${accept}`;
 }
 
 function lastLines(lines: readonly ProjectEntry[]): string {

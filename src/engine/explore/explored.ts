@@ -9,6 +9,13 @@ export interface Explored {
   readonly initialCount: number;
   /** If present, a search for cycles treats the states from this index on as if they weren't stored. */
   readonly stateCount?: number;
+  /** If present, a search for cycles treats some stored states as one. */
+  readonly merged?: {
+    /** Whether a state stands for those that are merged with it. Steps only lead to such states. */
+    readonly isKept: (state: number) => boolean;
+    /** For each step in a buffer, writes the index of the kept state after it into `indices`, or -1. */
+    readonly findTargets: (steps: Successors) => void;
+  };
 }
 
 /** A stored state with its steps. The next one uses the same arrays. */

@@ -45,6 +45,7 @@ import {
 import { withStoredTimers } from '../system/server-restarts.ts';
 import { requireSilent } from '../system/monitor-table.ts';
 import type { StateRecord } from '../system/state-record.ts';
+import { noteExceeded } from '../../protocol/budgets.ts';
 import { budgetsSpentBy } from '../system/sources.ts';
 
 /** The context of a chart. */
@@ -396,7 +397,15 @@ export function spendBudget(
 }
 
 /** The key in `ReferenceState.used` that is present once a budget for work is exceeded. */
-export const overBudgetKey = 'work over budget';
+export const overBudgetKey = 'over budget';
+
+const workKeyStart = 'work ';
+
+/** How many steps have spent a budget for work. */
+export function workSpentIn({ used }: ReferenceState): number {
+  const counts = Object.entries(used).filter(([key]) => key.startsWith(workKeyStart));
+  return counts.reduce((sum, [, count]) => sum + count, 0);
+}
 
 /** The state after a process has taken a stimulus or a timer, even beyond its budget. */
 function withWorkSpent(
@@ -407,10 +416,12 @@ function withWorkSpent(
 ): ReferenceState {
   if (model.budgets === undefined) return state;
   const used: Record<string, number> = { ...state.used };
-  for (const { name, max } of budgetsSpentBy(model, role, action)) {
-    const key = `work ${name} at ${id}`;
+  for (const budget of budgetsSpentBy(model, role, action)) {
+    const key = `${workKeyStart}${budget.name} at ${id}`;
     used[key] = (used[key] ?? 0) + 1;
-    if (used[key] > max) used[overBudgetKey] = 1;
+    if (used[key] <= budget.max) continue;
+    used[overBudgetKey] = 1;
+    noteExceeded(model.budgets, budget);
   }
   return { ...state, used };
 }

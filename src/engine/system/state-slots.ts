@@ -55,7 +55,12 @@ import {
 } from './slot-tables.ts';
 import { StimulusTable } from './stimulus-table.ts';
 import { budgetsSpentBy } from './sources.ts';
-import { listBudgets } from '../../protocol/budgets.ts';
+import {
+  listBudgets,
+  noteExceeded,
+  type Budgets,
+  type SourceBudget,
+} from '../../protocol/budgets.ts';
 
 const noEffects: readonly Effect[] = [];
 
@@ -592,10 +597,8 @@ interface Counter {
 }
 
 /** The budget for work of one process and one source. */
-interface WorkCounter {
+interface WorkCounter extends SourceBudget {
   readonly process: number;
-  readonly name: string;
-  readonly max: number;
 }
 
 /** The faults and the work so far, as far as a limit depends on them. */
@@ -620,16 +623,20 @@ export class FaultBudgets {
   readonly #records = new Interner<string, FaultRecord>();
   readonly counters: readonly Counter[];
   readonly workCounters: readonly WorkCounter[];
+  readonly #budgets: Budgets | undefined;
   readonly #atOnce: number;
   readonly #partitions: boolean;
 
   constructor(model: Model) {
     const { crash, partition } = model.faults;
     this.counters = countersOf(model);
+    this.#budgets = model.budgets;
     this.#atOnce = limitOf(crash) > 0 ? (crash?.atOnce ?? Infinity) : Infinity;
     this.#partitions = limitOf(partition) > 0;
     this.workCounters = listBudgets(model.budgets).flatMap(({ role, name, max }) =>
-      model.processes.flatMap((one, process) => (one.role === role ? { process, name, max } : [])),
+      model.processes.flatMap((one, process) =>
+        one.role === role ? { process, role, name, max } : [],
+      ),
     );
     const spent = this.workCounters.map(() => 0);
     this.numberOf({ counts: this.counters.map(() => 0), spent, down: 0, partition: 0 });
@@ -720,6 +727,8 @@ export class FaultBudgets {
   /** The number of a record, which is added if it is new. */
   numberOf(record: FaultRecord): number {
     const { counts, spent, down, partition } = record;
+    for (const [at, counter] of this.workCounters.entries())
+      if (spent[at]! > counter.max) noteExceeded(this.#budgets!, counter);
     return this.#records.intern([...counts, ...spent, down, partition].join(' '), () => record);
   }
 }

@@ -1,4 +1,5 @@
 import { FaultlineError } from '../../base/errors.ts';
+import { limitingBudgets } from '../../protocol/budgets.ts';
 import type { AlwaysReachable, StatePredicate } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import type { BreadthFirst } from '../explore/breadth-first.ts';
@@ -25,6 +26,7 @@ import type { Action } from '../system/action.ts';
 import { idleTest } from '../system/environment-moves.ts';
 import type { System } from '../system/system.ts';
 import { findGoalTrap } from './always-reachable.ts';
+import { withoutBudgetCounters } from './budget-cycles.ts';
 import {
   ActionClasses,
   fairActionText,
@@ -167,7 +169,8 @@ export class LivenessCheck {
 
   /** Decides the properties that cycles could violate. */
   *#decide(open: readonly OpenProperty[]): Pausable<void, Bytes> {
-    const { explored, store, cheapest } = this.#search;
+    const { store, cheapest } = this.#search;
+    const explored = yield* this.#statesForCycles();
     if (explored.expandedCount === store.count && cheapest?.isCut !== true) {
       for (const { property } of open) requireFoundFields(this.#system, property.fairness);
     }
@@ -181,17 +184,24 @@ export class LivenessCheck {
       if (found !== undefined) {
         this.decided.set(name, this.#traceOf(name, property, found));
       } else if (cheapest?.isCut === true) {
-        yield* besides(bytes, this.#decideInRunBound(name, question));
+        yield* besides(bytes, this.#decideInRunBound(name, question, explored));
       } else if (this.#search.isBounded)
-        yield* besides(bytes, this.#decideInBounds(name, question));
+        yield* besides(bytes, this.#decideInBounds(name, question, explored));
       else this.decided.set(name, undefined);
     }
   }
 
+  /** If a budget has cut off a run, that run may be a cycle apart from the counters of budgets. */
+  *#statesForCycles(): Pausable<Explored, Bytes> {
+    const { explored } = this.#search;
+    const isCut = limitingBudgets(this.#system.stateSlots.model) !== undefined;
+    return isCut ? yield* withoutBudgetCounters(this.#system, explored) : explored;
+  }
+
   /** Decides a property that no behavior within the bounds violates, and finds out what the bounds hide. */
-  *#decideInBounds(name: string, question: Question): Pausable<void, Bytes> {
+  *#decideInBounds(name: string, question: Question, explored: Explored): Pausable<void, Bytes> {
     const isMeaningful = yield* this.#isMeaningful(question);
-    const waits = yield* findCutOffWaits(this.#search.explored, question);
+    const waits = yield* findCutOffWaits(explored, question);
     if (waits !== undefined) {
       const { trap, stepsToBounds } = waits;
       this.cutOff.set(name, { trace: trap && this.#traceAlong(trap), stepsToBounds });
@@ -201,8 +211,8 @@ export class LivenessCheck {
   }
 
   /** Decides a property that no behavior within a bound on runs violates. The climb has to follow the waits that are cut off. */
-  *#decideInRunBound(name: string, question: Question): Pausable<void, Bytes> {
-    const traps = yield* sampleTraps(this.#search.explored, question);
+  *#decideInRunBound(name: string, question: Question, explored: Explored): Pausable<void, Bytes> {
+    const traps = yield* sampleTraps(explored, question);
     const suspects = traps?.map(({ states, actions }) => ({
       initial: this.#traceAlong({ states: states.slice(0, 1), actions: [] }).initial,
       actions: actions.map((action) => this.#system.action(action)),

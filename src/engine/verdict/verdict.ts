@@ -22,11 +22,11 @@ import type { Budgets } from '../../protocol/budgets.ts';
  * The verdict on a property or a whole check.
  *
  * - `holds`: a search has covered all runs.
- * - `holds in bounds`: a search has covered the runs within a {@link Scope}.
+ * - `holds in bounds`: a search has covered the runs within the bounds that you have declared.
  * - `violated`: there is a counterexample or, for `reachable`, no witness.
- * - `no violation found`: random walks found no counterexample. There may still be one.
- * - `unknown`: the search stopped early, or the constraint or maximum depth cut off the behaviors that a
- *   liveness property needs.
+ * - `no violation found`: random walks, or the test of a single machine, found no counterexample. There may still be one.
+ * - `unknown`: the search stopped early, only covered a bound that you haven't declared, or your bound cut off the
+ *   behaviors that a liveness property needs.
  */
 export type Verdict = 'holds' | 'holds in bounds' | 'violated' | 'no violation found' | 'unknown';
 
@@ -81,7 +81,7 @@ export interface PropertyResult {
    * counterexamples that end in a cycle, which are only short.
    */
   readonly trace: Trace | undefined;
-  /** The runs that were covered. Present if the verdict says that none of them is a counterexample or a witness. */
+  /** The runs that were covered. Present if none of them is a counterexample or a witness. With `unknown`, you haven't declared its bounds. */
   readonly scope?: Scope;
   /** Why the verdict is `unknown` although the search is complete. */
   readonly why?: string;
@@ -274,8 +274,7 @@ export interface SearchResult {
   /** Whether obsolete messages were dropped. Present only if a role declares some, or if they were inferred. */
   readonly obsolete?: ObsoleteUse;
   /**
-   * The runs that were checked completely. Present only if there are longer ones: see `eventsMax`. With chosen budgets,
-   * it is the bound that they imply, with the states within the budgets.
+   * The runs that were checked completely. Present only if there are longer ones: see `eventsMax`.
    */
   readonly bound?: RunBound | undefined;
   /** How far ahead the processes look. Present only if the model reads the clock. */

@@ -1,4 +1,4 @@
-import { changedRulesOf } from '../text/limits-text.ts';
+import { changedRulesOf, untriedIn } from '../text/limits-text.ts';
 import { modelNotes } from '../text/model-text.ts';
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
@@ -119,10 +119,33 @@ const checkFields = [
   'growth',
 ] as const;
 
+/** What a check without a violation leaves open, in JSON. */
+interface Gaps {
+  /** The kinds of faults that the model doesn't allow, such as `crashes`. Present unless the verdict is `violated`, or the spec is a single machine. */
+  readonly untried?: readonly string[];
+  /** The arguments of `faultline check` that accept the bound. Present if the verdict is `unknown` only because Faultline has chosen it. */
+  readonly acceptWith?: readonly string[];
+  /** The same as `acceptWith`, as a line to paste into the protocol. */
+  readonly acceptLine?: string;
+}
+
+function gapsJson({
+  model,
+  verdict,
+  offer,
+}: Pick<ExplainedCheck, 'model' | 'verdict' | 'offer'>): Gaps {
+  const hasUntried = verdict !== 'violated' && model.protocol.machine === undefined;
+  return {
+    ...(hasUntried && { untried: untriedIn(model) }),
+    ...(offer && { acceptWith: offer.acceptWith, acceptLine: offer.line }),
+  };
+}
+
 /** What a check established, as one JSON object. */
 export interface CheckJson
   extends
     Checked,
+    Gaps,
     Pick<
       ExplainedCheck,
       | (typeof checkFields)[number]
@@ -164,6 +187,7 @@ export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJso
     ...checkedJson(model, about),
     time: model.time,
     ...picked(result, checkFields),
+    ...gapsJson(result),
     ...(result.obsolete !== undefined && { obsolete: result.obsolete }),
     ...(result.symbolic !== undefined && { symbolic: result.symbolic }),
     ...(result.covering !== undefined && { covering: result.covering }),
@@ -226,7 +250,7 @@ function propertyJson(property: Explained<PropertyResult>, spec: string): CheckJ
 }
 
 /** What checks with more and more faults established, as one JSON object. */
-export interface LevelsJson extends Checked, Pick<CheckJson, 'doubts' | 'bound'> {
+export interface LevelsJson extends Checked, Gaps, Pick<CheckJson, 'doubts' | 'bound'> {
   /** The result for each property, at the last level. */
   readonly properties: readonly CheckJsonProperty[];
   /** The verdict of the last level. It is `holds in bounds` if the model allows more faults. */
@@ -246,6 +270,7 @@ export function formatLevels(levels: ExplainedLevels, about: AboutCheck): Levels
   return {
     ...checkedJson(model, about),
     verdict,
+    ...gapsJson(levels),
     faultsThatBreak: broken.length > 0 ? faults : null,
     faultsPossible: faultsPossible === Infinity ? null : faultsPossible,
     levels: levels.levels,

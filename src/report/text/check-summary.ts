@@ -28,6 +28,7 @@ import { doubtLines, doubtsOf } from './doubts.ts';
 import { growthLines } from './growth-text.ts';
 import { changedRulesOf, limitLines } from './limits-text.ts';
 import { modelNotes } from './model-text.ts';
+import { acceptLines } from './offer-text.ts';
 import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
 import { noProofText } from './scope-text.ts';
@@ -226,8 +227,8 @@ function inWords(name: string): string {
 }
 
 /** Whether a property needs a line of its own. */
-function isSurprising({ verdict, expected }: PropertyResult): boolean {
-  if (verdict === 'unknown') return true;
+function isSurprising({ verdict, expected, scope, why }: PropertyResult): boolean {
+  if (verdict === 'unknown') return scope === undefined || why !== undefined;
   return (verdict === 'violated') !== (expected === 'violated');
 }
 
@@ -242,16 +243,23 @@ function expectedLines(
   const kept = properties.filter((one) => !isSurprising(one) && one.verdict !== 'violated');
   const holding = kept.filter(({ kind }) => !showsWitness(kind));
   const goals = kept.length - holding.length;
-  const line = (sign: 'good' | 'bounded', text: string) =>
-    hang(`  ${glyphsFor(unicode)[sign]} `, onOneLine(text), columns).map(palette.good);
+  const line = (sign: 'good' | 'bounded' | 'unknown', text: string) =>
+    hang(`  ${glyphsFor(unicode)[sign]} `, onOneLine(text), columns).map(
+      sign === 'unknown' ? palette.warn : palette.good,
+    );
+  const wordings = [
+    ['holds', 'good', 'holds', 'hold'],
+    ['holds in bounds', 'bounded', 'holds in bounds', 'hold in bounds'],
+    ['unknown', 'unknown', 'has no violation in bounds', 'have no violation in bounds'],
+  ] as const;
   return [
-    ...(['holds', 'holds in bounds'] as const).flatMap((verdict) => {
+    ...wordings.flatMap(([verdict, sign, ofOne, ofMany]) => {
       const names = holding.filter((one) => one.verdict === verdict).map(({ name }) => name);
       if (names.length === 0) return [];
       const rest = names.length > namesMax ? `, and ${names.length - namesMax} more` : '';
-      const hold = names.length === 1 ? verdict : verdict.replace('holds', 'hold');
+      const hold = names.length === 1 ? ofOne : ofMany;
       return line(
-        verdict === 'holds' ? 'good' : 'bounded',
+        sign,
         `${counted(names.length, 'property', 'properties')} ${hold}: ${names.slice(0, namesMax).join(', ')}${rest}`,
       );
     }),
@@ -353,6 +361,7 @@ function endLines(
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...(noProof === undefined ? [] : wrap(noProof, columns)),
     ...wrap(verdict, columns).map((line) => palette[tint](line)),
+    ...acceptLines(result.offer, { columns, palette }),
   ];
 }
 

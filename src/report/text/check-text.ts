@@ -1,5 +1,4 @@
 import { unreachable } from '../../base/errors.ts';
-import { hasChosenBudgets } from '../../check/result.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { hasLongerRuns, isCutShort, type EarlyEnding } from '../../searches/outcome.ts';
@@ -20,7 +19,8 @@ import {
   growthLines,
 } from './growth-text.ts';
 import { largestLines } from './profile-text.ts';
-import { limitLines } from './limits-text.ts';
+import { limitLines, untriedLines } from './limits-text.ts';
+import { acceptLines, offeredVerdictText } from './offer-text.ts';
 import { machineText } from './machine-text.ts';
 import { failureTexts, modelNotes, networkText, parametersText } from './model-text.ts';
 import {
@@ -131,7 +131,8 @@ export function verdictLines<Result extends PropertyResult>(
 /** The verdict on a property in words. @internal */
 export function verdictWords(property: PropertyResult): string {
   const { verdict, why } = property;
-  const reason = why === undefined ? copiesText([property]) : `: ${why}`;
+  const unaccepted = verdict === 'unknown' && property.scope ? ', no violation in bounds' : '';
+  const reason = `${unaccepted}${why === undefined ? copiesText([property]) : `: ${why}`}`;
   return [reachedText(property) ?? verdict, reason, asExpected(property), stepsText(property)].join(
     '',
   );
@@ -250,6 +251,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
     ...zoneTexts(result).flatMap((sentence) => wrap(sentence, columns)),
     ...turnLines(result, { columns, palette }),
     ...(unsuited === undefined ? [] : wrap(unsuited, columns).map(palette.dim)),
+    ...acceptLines(result.offer, { columns, palette }),
   ];
 }
 
@@ -332,7 +334,7 @@ export function completenessText(result: ExplainedCheck): CoverageText {
   const hasDoubts = condition !== '' || empty.length > 0 || isVacuous;
   const sentence = withVacuityText(verdictText(result, condition), result);
   const isPassed = verdict.startsWith('holds');
-  const hasScope = isPassed && extentText(result) !== undefined;
+  const hasScope = result.offer !== undefined || (isPassed && extentText(result) !== undefined);
   return {
     text: [sentence, ...(hasScope || isUndecided ? [] : [endingText(result)]), ...empty].join(' '),
     tint: isVacuous && verdict !== 'violated' ? 'warn' : tints[verdict],
@@ -381,9 +383,10 @@ export function obsoleteText({ obsolete, isExplored }: ExplainedCheck): string |
   return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }
 
-/** What the search in which times age has established, and what it assumes. Undefined unless a pass rests on it. */
-function agingText({ aging, model }: ExplainedCheck): string | undefined {
-  if (aging?.verdict !== 'holds in bounds') return undefined;
+/** What the search in which times age has established, and what it assumes. Undefined unless a scope rests on it. */
+function agingText({ aging, model, properties }: ExplainedCheck): string | undefined {
+  const isSampled = properties.some(({ scope }) => scope?.grid?.sampledAfterMs !== undefined);
+  if (aging === undefined || !isSampled) return undefined;
   const { states, exactAgeMs, exactGapMs } = aging;
   const gaps = exactGapMs === 0 ? '' : `, and of their gaps up to ${grouped(exactGapMs)} ms`;
   const older = exactAgeMs === 0 ? 'past times' : `times older than ${grouped(exactAgeMs)} ms`;
@@ -432,7 +435,7 @@ function verdictText(result: ExplainedCheck, condition: string): string {
     case 'violated':
       return `Violated${condition}`;
     case 'unknown':
-      return 'Unknown';
+      return result.offer ? offeredVerdictText(result, result.offer).slice(0, -1) : 'Unknown';
   }
 }
 
@@ -521,7 +524,7 @@ function completeText(result: ExplainedCheck): string {
   if (isBoundOnCopies) bounds.push('within the bound on copies');
   if (!hasHorizon && result.skipsMoments) bounds.unshift('at whole ticks');
   if (bounds.length === 0) return 'Every reachable state was visited.';
-  const isOpen = model.budgets && result.verdict === 'unknown' && !hasChosenBudgets(result);
+  const isOpen = model.budgets && result.verdict === 'unknown' && result.climbed === undefined;
   const advice = isOpen
     ? ` To check more, pass ${higherBudgetsText(model.budgets, model.parameters)}.`
     : '';
@@ -538,12 +541,16 @@ export interface LevelsTextOptions extends TextOptions {
 export function wordLevels(levels: ExplainedLevels, options: LevelsTextOptions): string {
   const sections = [
     headLines(levels, options),
-    propertyLines(levels, options, (property) => levelVerdictWords(property, levels)),
+    [
+      ...propertyLines(levels, options, (property) => levelVerdictWords(property, levels)),
+      ...untriedLines(levels, options),
+    ],
     ...levels.properties.map((property) => trapLines(property, options)),
     [
       ...levels.levels.flatMap((level) => levelLines(level, options)),
       ...doubtLines(levels, options, ['empty', 'unexplored']),
       ...closing(levels, options),
+      ...acceptLines(levels.offer, options),
     ],
     ...levels.properties.flatMap((property) => traceLines(property, options)),
   ];
@@ -620,7 +627,9 @@ function closingText(result: ExplainedLevels): string {
         ? `Violated without a fault: ${what}.`
         : `Violated with ${counted(faults, 'fault')}, but not with fewer: ${what}.`;
     case 'unknown':
-      return `Unknown ${withFaults(faults)}: not all properties were decided.`;
+      return result.offer
+        ? `Unknown ${withFaults(faults)}: a complete search found no violation ${scopeText(result, result.offer.scope)}.`
+        : `Unknown ${withFaults(faults)}: not all properties were decided.`;
     case 'holds in bounds':
       return holds(`Holds ${scopeText(result)}`);
     case 'holds':

@@ -59,7 +59,7 @@ export function repeatsText(result: Omit<Covered, 'distinctStates'> & Bounded): 
     ...(bounded.length === 0
       ? []
       : [
-          `${bounded.map(({ name }) => name).join(', ')} ${bounded.length === 1 ? 'holds' : 'hold'} in bounds${copiesText(bounded)}.`,
+          `${bounded.map(({ name }) => name).join(', ')} ${bounded.length === 1 ? 'was' : 'were'} checked${copiesText(bounded).slice(1)}.`,
         ]),
     ...(result.bound === undefined ? [] : [boundText(result)]),
   ];

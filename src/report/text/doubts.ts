@@ -2,7 +2,7 @@ import type { Doubt } from '../../check/doubts.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
 import { counted, grouped, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
 import { auditText } from './audit-text.ts';
-import { budgetOptionText, keepsGrowingText } from './growth-text.ts';
+import { keepsGrowingText } from './growth-text.ts';
 
 /** A doubt in words, as `--json` has it. */
 export interface WordedDoubt {
@@ -99,12 +99,14 @@ const wordings: {
       `The bounds cut off behaviors that were still waiting for the goal of ${properties.join(', ')}, so a livelock isn't ruled out.`,
   ],
   undecided: ['vacuous', undecidedText],
-  'short bound': ['unexplored', shortBoundText],
-  'low budget': ['unexplored', lowBudgetText],
+  'unused budgets': [
+    'unexplored',
+    ({ names }) => `Unused budgets, which limit no step: ${names.join(', ')}.`,
+  ],
   'beyond bound': [
     'unexplored',
     ({ names }) =>
-      `Only random runs beyond the bound took these transitions: ${listText(names, 3)}. If a threshold comes before them, check again with that threshold at 2 or 3.`,
+      `Only runs beyond the bound took these transitions: ${listText(names, 3)}. If a threshold comes before them, check again with that threshold at 2 or 3.`,
   ],
   'endless bound': [
     'unexplored',
@@ -244,30 +246,8 @@ function subjectOf(what: string): string {
   return what.replace(/^the/, 'The');
 }
 
-function endlessWaitText({ what, ticks, from, horizon }: DoubtOf<'endless wait'>): string {
-  const start = from === 0 ? '' : ` from tick ${from} on`;
-  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}${start}, and the check ends before that. Set time.horizon or --horizon to ${horizon}.`;
-}
-
-function lowBudgetText({ sources, max, least, wait, parameters }: DoubtOf<'low budget'>): string {
-  const why =
-    wait !== undefined
-      ? `${wait.what} waits for ${counted(Math.ceil(wait.ticks), 'tick')}, which needs ${least}`
-      : `many bugs need ${least}`;
-  const option = budgetOptionText(
-    sources.map((one) => ({ ...one, max: least })),
-    parameters,
-  );
-  return `A budget of ${max} is too low to pass, because ${why}. To try that, pass ${option}.`;
-}
-
-function shortBoundText({ bound: { counts, max }, least }: DoubtOf<'short bound'>): string {
-  const problem = `A bound of ${grouped(max)} is too short to pass, because`;
-  const option =
-    counts === 'steps'
-      ? `--depth-max or depthMax to ${max + 1}`
-      : `--events-max or eventsMax to ${max}`;
-  return `${problem} many bugs need ${least}. To accept this bound, set ${option}. A higher value goes deeper.`;
+function endlessWaitText({ what, ticks, horizon }: DoubtOf<'endless wait'>): string {
+  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}, and the check ends before that. Set time.horizon or --horizon to ${horizon}.`;
 }
 
 const walkStep = 'To test random runs instead, use `faultline walk`.';

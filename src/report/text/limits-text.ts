@@ -1,4 +1,4 @@
-/** What the model of a result leaves out, if its protocol declares `limits`. */
+/** What the model of a result leaves out: the untried faults, and what its protocol declares in `limits`. */
 import type { ExplainedCheck } from '../../check/explain.ts';
 import {
   allFaultKinds,
@@ -19,11 +19,31 @@ export function limitLines(
   const differences = changedRulesOf(model);
   const sentences = [
     differences.length > 0 && `Differs from the source: ${differences.join('; ')}.`,
+    untriedText({ model, verdict }),
     ...(verdict === 'violated' || model.mutation !== undefined ? [] : gapsIn(model)),
   ];
-  return sentences.flatMap((one) =>
-    one ? hang('  - ', onOneLine(one), columns).map(palette.warn) : [],
-  );
+  return sentences.flatMap((one) => listed(one, { columns, palette }));
+}
+
+/** The kinds of faults that a check without a violation didn't try. */
+export function untriedLines(
+  result: Pick<ExplainedCheck, 'model' | 'verdict'>,
+  options: Pick<TextOptions, 'columns' | 'palette'>,
+): readonly string[] {
+  return listed(untriedText(result), options);
+}
+
+/** {@link untriedLines} as a sentence. False if there is nothing to say. */
+export function untriedText({ model, verdict }: Pick<ExplainedCheck, 'model' | 'verdict'>) {
+  const untried = verdict === 'violated' ? [] : untriedIn(model);
+  return untried.length > 0 && `Not tried: ${untried.join(', ')}.`;
+}
+
+function listed(
+  sentence: string | false,
+  { columns, palette }: Pick<TextOptions, 'columns' | 'palette'>,
+) {
+  return sentence ? hang('  - ', onOneLine(sentence), columns).map(palette.warn) : [];
 }
 
 /** The rules of its source that a model changes or leaves out. */
@@ -31,14 +51,12 @@ export function changedRulesOf({ protocol, parameters }: Model): readonly string
   return protocol.limitsFor?.(parameters)?.differs ?? [];
 }
 
-/** The faults that weren't tried, the one that is known to break the protocol, and a stronger size. */
+/** The fault that is known to break the protocol, and a stronger size. */
 function gapsIn(model: Model): readonly (string | false)[] {
   const limits = model.protocol.limitsFor?.(model.parameters);
   if (limits === undefined) return [];
   const { brokenBy, stronger } = limits;
-  const untried = untriedIn(model);
   return [
-    untried.length > 0 && `Not tried: ${untried.join(', ')}.`,
     brokenBy !== undefined &&
       !isTried(model, brokenBy.fault) &&
       `One ${faultKinds[brokenBy.fault].noun[0]} breaks ${brokenBy.property}: ${brokenBy.options}`,
@@ -71,7 +89,9 @@ function countOf(model: Model, kind: FaultKind): number {
   return isTried(model, kind) ? limitOf(budgetOf(model, kind)) || Infinity : 0;
 }
 
-function untriedIn(model: Model): readonly string[] {
+/** The kinds of faults and delays that a model leaves out, such as `crashes`. A single machine has none to try. */
+export function untriedIn(model: Model): readonly string[] {
+  if (model.protocol.machine !== undefined) return [];
   const { time, faults } = model;
   return [
     ...(time.delayMax === 0 ? ['message delays'] : []),

@@ -30,6 +30,7 @@ import { effectiveParametersText, ruledOutTexts } from './model-text.ts';
 import type { TraceExplanation } from '../../traces/simulation/explain-trace.ts';
 import { wordTrace } from './trace-text.ts';
 import { budgetsText } from './growth-text.ts';
+import { optionsText } from './offer-text.ts';
 import { commonScope } from './scope-text.ts';
 
 /** How to print the result of `mutate`. */
@@ -329,6 +330,11 @@ function originalTexts({
       'they are undecided in the protocol itself',
       ({ verdict, expected }) => expected === 'holds' && verdict === 'unknown',
     ),
+    ...(original.offer === undefined
+      ? []
+      : [
+          `Faultline chose the bound of these searches: ${optionsText(original.offer.acceptWith)}. A check passes only if you declare it.`,
+        ]),
     ...(isBounded ? ['All searches stay within the constraint.'] : []),
     ...(isSampled({ model, original, comparedRunsMax })
       ? [

@@ -1,18 +1,16 @@
 /** The scope of a verdict in the user's terms, and why it is no proof. No search is named here. */
 import type { ExplainedCheck } from '../../check/explain.ts';
-import { horizonMax } from '../../protocol/faults.ts';
+import { intersection } from '../../check/offer.ts';
 import type { PropertyResult, Scope } from '../../engine/verdict/verdict.ts';
 import { isZoneProperty } from '../../searches/zones/scope.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
 import {
   higherBudgetsText,
   budgetsText,
-  climbedText,
   keepsGrowingText,
   runsText,
   type Bounded,
 } from './growth-text.ts';
-import { budgetsFrom, listBudgets } from '../../protocol/budgets.ts';
 
 /** What a result and its JSON form have in common. */
 interface Scoped extends Pick<Bounded, 'bound'> {
@@ -21,40 +19,12 @@ interface Scoped extends Pick<Bounded, 'bound'> {
   readonly properties: readonly Pick<PropertyResult, 'scope' | 'verdict'>[];
 }
 
-/** The runs that were covered for all properties that hold in bounds. Undefined if none does. */
+/** The runs that were covered for all properties that have a bound, declared or offered. Undefined if none has. */
 export function commonScope({ properties }: Scoped): Scope | undefined {
   const scopes = properties.flatMap(({ verdict, scope }) =>
-    verdict === 'holds in bounds' && scope !== undefined ? scope : [],
+    (verdict === 'holds in bounds' || verdict === 'unknown') && scope !== undefined ? scope : [],
   );
   return scopes.length === 0 ? undefined : scopes.reduce(intersection);
-}
-
-function intersection(one: Scope, other: Scope): Scope {
-  const budgets = [...listBudgets(one.budgets), ...listBudgets(other.budgets)];
-  const both = {
-    ...one,
-    ...other,
-    ...lowest(one, other, ['events', 'depth', 'copies', 'faults']),
-    ...(budgets.length > 0 && {
-      budgets: budgetsFrom(budgets.sort((high, low) => low.max - high.max)),
-    }),
-  };
-  if (one.grid === undefined || other.grid === undefined) return both;
-  const tickMs = Math.max(one.grid.tickMs, other.grid.tickMs);
-  return {
-    ...both,
-    grid: { tickMs, ...lowest(one.grid, other.grid, ['untilMs', 'sampledAfterMs']) },
-  };
-}
-
-/** For each limit that one of two records has, the lower value. */
-function lowest<Key extends string>(
-  one: Partial<Record<Key, number>>,
-  other: Partial<Record<Key, number>>,
-  keys: readonly Key[],
-): Partial<Record<Key, number>> {
-  const limits = keys.map((key) => [key, Math.min(one[key] ?? Infinity, other[key] ?? Infinity)]);
-  return Object.fromEntries(limits.filter(([, max]) => max !== Infinity)) as typeof one;
 }
 
 /** What follows "holds", such as `at every 125 ms of the first 10 minutes`. The caller words a limit on faults. */
@@ -109,59 +79,62 @@ function spanText(ms: number): string {
 export function noProofText(result: ExplainedCheck): string | undefined {
   const scope = commonScope(result);
   if (result.verdict !== 'holds in bounds' || scope === undefined) return undefined;
-  const [why, step] =
-    ofBudgets(result, scope) ?? ofOwnBound(result, scope) ?? ofChosenLimit(result, scope) ?? [];
-  return why && onOneLine(`This is no proof, because ${why}.${climbedText(result)} ${step}.`);
+  const [why, step] = ofBudgets(result, scope) ?? ofOwnBound(result, scope) ?? [];
+  return why && onOneLine(`This is no proof, because ${why}. To check more, ${step}.`);
 }
 
-/** A reason as a clause, and a next step as a sentence. */
+/** A reason as a clause, and a next step. */
 type Advice = readonly [why: string, step: string];
 
 function ofBudgets(result: ExplainedCheck, scope: Scope): Advice | undefined {
-  const { growth, model, bound } = result;
+  const { model, bound } = result;
   if (scope.budgets === undefined || bound !== undefined) return undefined;
   const pass = `pass ${higherBudgetsText(scope.budgets, model.parameters)}`;
-  if (growth[0]) return [keepsGrowingText(growth[0].what), `To check more, ${pass}`];
   // The counts don't tell which of several limits has cut off a run.
   const [, otherStep] = ofOwnBound(result, scope) ?? [];
   return otherStep === undefined
-    ? ['there are runs with more work', `To check more, ${pass}`]
+    ? ['there are runs with more work', pass]
     : ['there are runs beyond these limits', `${otherStep}, and ${pass}`];
 }
 
-function ofOwnBound(result: ExplainedCheck, { events, depth, constraint, grid }: Scope) {
-  const { bound, model, aging, constrainedStates } = result;
-  const advice = (why: string, step: string): Advice => [why, `To check more, ${step}`];
-  if (bound?.isChosen === true) return undefined;
-  if (events !== undefined)
-    return advice('there are longer runs', 'raise --events-max or eventsMax');
-  if (depth !== undefined) return advice('there are longer runs', 'raise --depth-max or depthMax');
-  if (grid?.untilMs !== undefined && aging === undefined)
-    return advice('time ends at the horizon', 'raise time.horizon or --horizon, or leave it out');
-  if (constraint === undefined) return undefined;
-  const steps = model.time.horizon === undefined ? counted(constrainedStates, 'step') : 'some runs';
-  const bounds = model.protocol.limitsFor?.(model.parameters)?.bounds;
-  if (bounds === undefined)
-    return advice(`the constraint cut off ${steps}`, 'widen the constraint');
-  return advice(`the constraint cut off ${steps}: it allows ${bounds}`, 'raise these bounds');
+function ofOwnBound(result: ExplainedCheck, scope: Scope): Advice | undefined {
+  const { events, depth, constraint, grid, copies } = scope;
+  const { model, constrainedStates } = result;
+  if (events !== undefined) return ['there are longer runs', 'raise --events-max or eventsMax'];
+  if (depth !== undefined) return ['there are longer runs', 'raise --depth-max or depthMax'];
+  if (grid?.untilMs !== undefined)
+    return ['time ends at the horizon', 'raise time.horizon or --horizon, or leave it out'];
+  if (constraint !== undefined) {
+    const steps =
+      model.time.horizon === undefined ? counted(constrainedStates, 'step') : 'some runs';
+    const bounds = model.protocol.limitsFor?.(model.parameters)?.bounds;
+    return bounds === undefined
+      ? [`the constraint cut off ${steps}`, 'widen the constraint']
+      : [`the constraint cut off ${steps}: it allows ${bounds}`, 'raise these bounds'];
+  }
+  if (grid !== undefined) return [whyOnGrid(result), stepForGrid(grid)];
+  return copies === undefined ? undefined : [pilingUp, 'raise --copies-max or copiesMax'];
 }
 
-function ofChosenLimit(result: ExplainedCheck, scope: Scope): Advice | undefined {
-  const { bound, growth, zones, hindrance } = result;
-  if (zones?.why !== undefined && hindrance?.kind === 'expression')
-    return [zones.why, 'For a proof, only compare times and counters, and add constants to them'];
+const pilingUp = 'any number of equal messages can be in flight';
+
+/** Why Faultline had to choose a bound, and how to get a proof instead, in sentences. */
+export function whyBoundedText(result: ExplainedCheck, { grid, copies }: Scope): string {
+  const { growth, zones, hindrance } = result;
+  const sentence = (why: string, step = '') => `There is no proof, because ${why}.${step}`;
+  const isAboutTime = grid !== undefined && growth[0] === undefined;
+  if (zones?.why !== undefined && hindrance?.kind === 'expression' && !growth[0])
+    return sentence(
+      zones.why,
+      ' For a proof, only compare times and counters, and add constants to them.',
+    );
   if (zones?.why !== undefined && hindrance?.kind === 'name')
-    return [zones.why, 'For a proof, use the same name each time'];
-  if (bound?.isChosen === true) {
-    const what = growth[0]?.what ?? 'the state';
-    const higher = bound.max + 1;
-    const option =
-      bound.counts === 'steps' ? `--depth-max ${higher + 1}` : `--events-max ${higher}`;
-    return [keepsGrowingText(what), `To check longer runs, pass ${option}`];
-  }
-  if (scope.grid !== undefined) return [whyOnGrid(result), stepForGrid(result, scope.grid)];
-  if (scope.copies === undefined) return undefined;
-  return ['any number of equal messages can be in flight', 'For a proof, limit the retries'];
+    return sentence(zones.why, ' For a proof, use the same name each time.');
+  if (isAboutTime) return sentence(whyOnGrid(result));
+  if (copies !== undefined) return sentence(pilingUp, ' For a proof, limit the retries.');
+  const growing = keepsGrowingText(growth[0]?.what ?? 'the state');
+  const isHindered = zones?.why !== undefined && hindrance?.kind === 'expression';
+  return sentence(isHindered ? `${growing}, and ${zones.why}` : growing);
 }
 
 function whyOnGrid({ zones, aging, properties, model }: ExplainedCheck): string {
@@ -173,15 +146,9 @@ function whyOnGrid({ zones, aging, properties, model }: ExplainedCheck): string 
   return aging?.why ?? 'this check goes tick by tick';
 }
 
-function stepForGrid(
-  { model }: ExplainedCheck,
-  { tickMs, untilMs }: NonNullable<Scope['grid']>,
-): string {
-  if (untilMs !== undefined) {
-    const ticks = Math.ceil((2 * untilMs) / (model.time.tick ?? 1));
-    if (ticks <= horizonMax) return `To check a longer time, pass --horizon ${ticks}`;
-  }
+function stepForGrid({ tickMs, sampledAfterMs }: NonNullable<Scope['grid']>): string {
+  if (sampledAfterMs !== undefined) return 'raise --sampled-after-ms or sampledAfterMs';
   return tickMs > 1
-    ? 'To check more moments, shorten time.tick, and raise delayMax and the drift, which count ticks, to match'
-    : 'To test further runs at random, use `faultline walk`';
+    ? 'shorten time.tick, and raise delayMax and the drift, which count ticks, to match'
+    : 'use `faultline walk`';
 }

@@ -23,9 +23,14 @@ import { premisesOf } from '../../engine/verdict/property-kinds.ts';
 /**
  * The model with which aging begins: of past times, it keeps little more than their order. A search of it throws
  * `AgesTooCoarse` if a step or a property can tell apart times that it merges.
+ *
+ * @param sampledAfterMs - The user's bound, up to which ages must be exact.
  */
-export function firstAgedModel(model: Model): Model {
-  return { ...model, clocks: { ages: firstAges(model) } };
+export function firstAgedModel(model: Model, sampledAfterMs = 0): Model {
+  const ages = firstAges(model);
+  const { tick = 1 } = model.time;
+  const exactAgeMs = Math.max(ages.exactAgeMs, tick * Math.ceil(sampledAfterMs / tick));
+  return { ...model, clocks: { ages: { ...ages, exactAgeMs } } };
 }
 
 /**

@@ -214,7 +214,7 @@ export function entriesOfClimb(climb: Climb): Ledger {
       : "a long, fair run doesn't reach the goal, which looks like a livelock, unless it is an even longer job";
     return { kind: 'suspicion', property, by: 'climb', within: {}, notes: { why, cutOff } };
   });
-  // Zones may suspect a bug that needs a counter to get very high, and that keeps the property from passing unless the
+  // Zones may suspect a bug that needs a counter to get very high, and the result says so unless the
   // climb has got as high. But if a run has left the constraint or the user's bound, the model may never allow such a
   // value. So report `Infinity` as the highest value, which dismisses these suspicions.
   const reached = climb.reach.map((one) => Math.abs(one.most));

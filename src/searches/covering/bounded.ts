@@ -1,8 +1,8 @@
 /**
  * The search `bounded`: decides liveness, deadlocks and traps, which covering can't, in a model whose messages pile up.
  *
- * Proves: that no behavior with at most k copies of each message in flight violates these properties. So they hold in
- * bounds, unless the bound has cut off nothing. If stored times age in messages, it only finds violations.
+ * Proves: that no behavior with at most k copies of each message in flight violates these properties. That is
+ * no proof, unless the bound has cut off nothing. If stored times age in messages, it only finds violations.
  * Rests on: the plain search, with its inference of obsolete messages. A cycle that was found by losing surplus copies
  * must replay with all copies, and a covering search must confirm such a trap.
  */
@@ -64,7 +64,7 @@ interface BoundedOptions extends AidedOptions {
 }
 
 /**
- * Raises the bound on the copies of each message in flight for as long as that is cheap.
+ * Raises the bound on the copies of each message in flight up to the user's `copiesMax`, or for as long as that is cheap.
  *
  * Each bound has two searches. The first cuts off the states beyond the bound, as a constraint does. That hides a
  * sender that resends forever to a process that is down, because no state repeats. So the second search loses the
@@ -86,11 +86,6 @@ export class BoundedSearch implements SlicedSearch {
    * limit.
    */
   #workEnd = Infinity;
-  /**
-   * Whether all the bounds on copies that the limit on work allows have been tried. Until then, a higher bound may find
-   * a violation.
-   */
-  #isDone = false;
   /** The caller's limit, such as `statesMax`, that has ended one of the searches, if any. */
   #limit: EarlyEnding | undefined;
   /**
@@ -127,15 +122,16 @@ export class BoundedSearch implements SlicedSearch {
   }
 
   advance(): boolean {
-    this.#isDone = this.#steps.next().done === true;
-    return !this.#isDone;
+    return this.#steps.next().done !== true;
   }
 
   *#raiseBound(): Pausable<void> {
     const least = copiesAtStart(this.#model);
     let names = Object.keys(this.#model.properties);
     let firstEnd: number | undefined;
-    for (const max of [least, ...bounds.filter((bound) => bound > least)]) {
+    const { copiesMax } = this.#options;
+    const all = copiesMax ? [...bounds.filter((bound) => bound < copiesMax), copiesMax] : bounds;
+    for (const max of [least, ...all.filter((bound) => bound > least)]) {
       if (this.#hasStamps && max > stamped.copiesMax) return;
       const results = yield* this.#resultsAt(max, names);
       if (results === undefined) return;
@@ -154,6 +150,8 @@ export class BoundedSearch implements SlicedSearch {
       );
       names = names.filter((name) => verdictOf(name) !== 'violated' && verdictOf(name) !== 'holds');
       if (names.length === 0 || (isRefuted && this.#options.keepGoing !== true)) return;
+      // The user's bound is searched whatever it takes.
+      if (copiesMax !== undefined) continue;
       const isInDoubt =
         names.some((name) => verdictOf(name) === 'unknown') || this.#lacksLocalStates;
       firstEnd ??= this.work;
@@ -218,7 +216,7 @@ export class BoundedSearch implements SlicedSearch {
   ): Pausable<readonly PropertyResult[] | undefined> {
     if (names.length === 0) return [];
     // Only the search with the lowest bound on copies gets the caller's `statesMax`. Those with higher bounds end
-    // within seconds anyway, and a limit on their states would only keep the check from passing.
+    // within seconds anyway, and a limit on their states would only keep the check from offering a bound.
     const statesMax = this.#workEnd === Infinity ? this.#options.statesMax : undefined;
     const options = { ...this.#options, statesMax, copies, keepGoing: true };
     const search = new ExplicitSearch(askingOnly(this.#model, names), options);
@@ -288,30 +286,10 @@ export class BoundedSearch implements SlicedSearch {
     };
   }
 
-  /**
-   * Why the highest completed bound on copies is too low for a pass, as a clause for the report. Undefined if it is
-   * high enough.
-   */
-  get #shortfall(): string | undefined {
-    if (!this.#isDone) return 'the check ended before it had tried more';
-    if (this.#limit !== undefined) return 'more copies need more memory';
-    // A bound on copies is too low if this search misses local states that the covering search has found. But a
-    // covering search that leaves delivered messages in flight may find impossible states, so it doesn't count.
-    const isExact = this.#options.covered?.covering?.keepsMessages === false;
-    return isExact && this.#lacksLocalStates ? 'some states of the charts need more' : undefined;
-  }
-
   /** The outcome for the properties that are decided. Undefined if there are none yet. */
   outcome(): SearchOutcome | undefined {
-    const results = [...this.#results.values()].filter(({ trace }) => trace ?? !this.#hasStamps);
-    if (results.length === 0) return undefined;
-    const shortfall = this.#shortfall;
-    const properties = results.map((result): PropertyResult => {
-      if (shortfall === undefined || result.copiesMax === undefined) return result;
-      const copies = result.copiesMax === 1 ? '1 copy' : `${result.copiesMax} copies`;
-      const why = `no violation was found with at most ${copies} of each message, but ${shortfall}`;
-      return { ...result, verdict: 'unknown', why };
-    });
+    const properties = [...this.#results.values()].filter(({ trace }) => trace ?? !this.#hasStamps);
+    if (properties.length === 0) return undefined;
     const isShortest = properties.every(
       ({ trace }) => trace === undefined || trace.cycle !== undefined,
     );

@@ -3,10 +3,9 @@
  * cheapest states come first. A timed model counts ticks instead of timeouts. If steps that cost 0 drive the growth,
  * and the user has set no bound, every step costs 1.
  *
- * Proves: that no run within the last completed bound on the cost violates a property, which then holds in bounds. If
+ * Proves: that no run within the last completed bound on the cost violates a property. If
  * the search runs out of states, the bound has cut off nothing, and it proves the same as the plain search.
- * Rests on: the plain search, and its inference of obsolete messages. It doesn't judge whether a bound is high enough
- * to pass: `check/ledger.ts` does.
+ * Rests on: the plain search, and its inference of obsolete messages.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { newInference } from '../../engine/system/live-messages.ts';
@@ -53,7 +52,7 @@ export class CheapestSearch implements SlicedSearch {
   work = 0;
   localSteps = 0;
   isAtMilestone = false;
-  readonly #mayPass: () => boolean;
+  readonly #mayOffer: () => boolean;
   readonly #model: Model;
   readonly #options: AidedOptions;
   readonly #rest = this.#raiseBound();
@@ -80,11 +79,11 @@ export class CheapestSearch implements SlicedSearch {
   #growth: ConfirmedGrowth | undefined;
 
   /**
-   * @param mayPass - Whether the check may end with `holds in bounds` for a bound that this search has chosen instead
-   *   of the user. That is allowed if no better result is expected.
+   * @param mayOffer - Whether the check may offer the user a bound that this search has chosen. That is
+   *   allowed if no better result is expected.
    */
-  constructor(model: Model, options: AidedOptions, mayPass = () => false) {
-    this.#mayPass = mayPass;
+  constructor(model: Model, options: AidedOptions, mayOffer = () => false) {
+    this.#mayOffer = mayOffer;
     this.#model = model;
     this.#options = options;
     this.#begin(countedEventsOf(model));
@@ -290,7 +289,7 @@ export class CheapestSearch implements SlicedSearch {
 
   giveUp(): SearchOutcome | undefined {
     if (this.#options.eventsMax !== undefined) return this.outcome('stopped');
-    const { outcome, bound } = (this.#mayPass() ? this.#completed : undefined) ?? {};
+    const { outcome, bound } = (this.#mayOffer() ? this.#completed : undefined) ?? {};
     return outcome && { ...outcome, bound: { ...bound!, isChosen: true } };
   }
 

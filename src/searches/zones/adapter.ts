@@ -15,6 +15,8 @@ import { longRunSteps } from '../../engine/verdict/trace.ts';
 import { neverFailing } from '../../engine/statechart/environment.ts';
 import { assumedIn } from '../../engine/statechart/plain-actions.ts';
 import type { CheckProgress, ZonesResult, PropertyResult } from '../../engine/verdict/verdict.ts';
+import type { Trace } from '../../engine/verdict/trace.ts';
+import { limitingBudgets } from '../../protocol/budgets.ts';
 import type { Model } from '../../protocol/model.ts';
 import { membersOf } from '../../protocol/values/object-kinds.ts';
 import { isObject } from '../../protocol/records.ts';
@@ -59,11 +61,8 @@ interface ZoneSearchOptions {
    * times, such as the 15 s of a lease. Aging needs these thresholds.
    */
   readonly learns: boolean;
-  /**
-   * Whether the climb checks liveness beyond the model's budgets. If not, zones leave liveness open when a budget cuts
-   * off a fair run.
-   */
-  readonly isClimbed: boolean;
+  /** The time of the user's horizon. A run that ends later isn't reported. */
+  readonly lastTime: number | undefined;
   /** Whether the zone search is the only search left, so that it has to report why it has stopped. */
   readonly isAlone: () => boolean;
   /**
@@ -83,7 +82,7 @@ const heapBytesMax = 2 ** 29;
 const thresholdWork = 200_000;
 /**
  * If only a widened zone violates a property, the real violation may need a counter to reach a high value. That is
- * reported as a suspicion if the code compares a counter with at least this constant. The climb reaches lower values
+ * reported if the code compares a counter with at least this constant. The climb reaches lower values
  * with real runs.
  */
 const ceilingMin = 16;
@@ -110,7 +109,7 @@ export class ZoneSearch implements SlicedSearch {
     this.#model = model;
     this.#options = options;
     this.#unsuited = whyNoZones(model) ?? (options.isHeldBack ? hasBound : undefined);
-    this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined, options.isClimbed);
+    this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined);
   }
 
   get work(): number {
@@ -177,9 +176,16 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   newTraces(): readonly EarlyTrace[] {
-    const fresh = [...this.#run.traces].filter(([name]) => !this.#told.has(name));
+    const fresh = this.#traces.filter(([name]) => !this.#told.has(name));
     for (const [name] of fresh) this.#told.add(name);
     return fresh.map(([name, trace]) => ({ name, trace, isShortest: trace.steps.length === 0 }));
+  }
+
+  get #traces(): readonly (readonly [name: string, trace: Trace])[] {
+    const { lastTime = Infinity } = this.#options;
+    return [...this.#run.traces].filter(
+      ([, { steps }]) => (steps.at(-1)?.state.now ?? 0) <= lastTime,
+    );
   }
 
   giveUp(): SearchOutcome {
@@ -231,14 +237,14 @@ export class ZoneSearch implements SlicedSearch {
    * replay nor rule out.
    */
   #entries(): Ledger {
-    const { proved, replays, steps, traces, unconfirmed } = this.#run;
+    const { proved, replays, steps, unconfirmed } = this.#run;
     const behind = Math.max(0, ...steps.terms.decider.thresholds.counter);
     const suspicion = (property: string, why: string) =>
       ({ kind: 'suspicion', property, by: 'zones', within: {}, notes: { why } }) as const;
-    const allMs = [...steps.terms.decider.thresholds.time];
-    const thresholds = { kind: 'fact', fact: { kind: 'thresholds', allMs } } as const;
+    const changesMs = [...steps.terms.decider.changesMs];
+    const thresholds = { kind: 'fact', fact: { kind: 'thresholds', changesMs } } as const;
     return [
-      ...[...traces].map(([property, trace]): LedgerEntry => ({
+      ...this.#traces.map(([property, trace]): LedgerEntry => ({
         kind: 'run',
         property,
         by: 'zones',
@@ -249,7 +255,7 @@ export class ZoneSearch implements SlicedSearch {
         kind: 'no run',
         property,
         by: 'zones',
-        within: this.#isCutOff ? { budgets: this.#model.budgets! } : {},
+        within: this.#isCutOff ? { budgets: limitingBudgets(this.#model)! } : {},
       })),
       ...(this.#run.followsCode && whyNoZones(this.#model) === undefined ? [thresholds] : []),
       ...[...unconfirmed].map(([name, trace]) => ({
@@ -265,13 +271,9 @@ export class ZoneSearch implements SlicedSearch {
           'a run that violates it has too much drift to replay; let fewer clocks drift, or by less',
         ),
       ),
-      ...(behind < ceilingMin ? [] : this.#suspects).map((name) => ({
-        ...suspicion(
-          name,
-          `it may be decided only once a counter gets to ${behind}, which no run has reached; check again with that threshold at 2 or 3`,
-        ),
-        behind,
-      })),
+      ...(behind < ceilingMin ? [] : this.#suspects).map(
+        (property) => ({ kind: 'fact', fact: { kind: 'ceiling', property, behind } }) as const,
+      ),
     ];
   }
 

@@ -122,6 +122,8 @@ export class Decider {
    * The absolute values of the constants with which code has compared times and counters, such as 15000 for a lease.
    */
   readonly thresholds = { time: new Set<number>(), counter: new Set<number>() };
+  /** The distances between two times at which a comparison changes its answer: 1000 for `age >= 1000`, and 1001 for `age > 1000`. */
+  readonly changesMs = new Set<number>();
   /**
    * How often code has been run on unknown times and counters, and how many comparisons it has made. Both go into the
    * estimate of the work.
@@ -147,6 +149,7 @@ export class Decider {
     this.zone = part ?? this.zone;
     this.counts.decisions += 1;
     this.thresholds[plus.kind].add(Math.abs(most));
+    if (plus.kind === 'time') this.changesMs.add(most < 0 ? -most : most + 1);
     this.path.push({ plus, minus, most, isTrue: part !== undefined });
     return part !== undefined;
   }

@@ -153,6 +153,8 @@ export class ZoneGraph {
    * such as a timeout with the delay 0. A cycle of such steps would stop time.
    */
   readonly #instantTargets = new Map<number, Set<number>>();
+  /** The discrete states to which each one leads. Only a model with budgets fills this. */
+  readonly #successors = new Map<DiscreteState, Set<DiscreteState>>();
   /** Whether a message or a timer without a delay has occurred. Only then is `#instantTargets` filled. */
   #mayStopTime = false;
 
@@ -200,6 +202,8 @@ export class ZoneGraph {
     for (const { effect, target } of this.#mayStopTime ? found.edges : [])
       if (holdsTimeUp(effect, parts))
         getOrMake(this.#instantTargets, discrete.id, () => new Set()).add(target.id);
+    for (const { target } of this.#steps.model.budgets ? found.edges : [])
+      getOrMake(this.#successors, discrete, () => new Set()).add(target);
     this.edgeCount += found.edges.length;
     return found;
   }
@@ -213,6 +217,11 @@ export class ZoneGraph {
     const next = edge.effect.isOverBudget ? undefined : arrivalOf(edge);
     if (next === undefined) return [];
     return isTimed ? waits.after(next, edge.target.layout.deadlines) : [next];
+  }
+
+  /** The discrete states to which a step from some zone leads, even beyond a budget. Empty if the model has no budgets. */
+  successorsOf(discrete: DiscreteState): Iterable<DiscreteState> {
+    return this.#successors.get(discrete) ?? [];
   }
 
   /** The results of all steps found so far that exceed the budget of a stimulus or a timer. */

@@ -17,6 +17,7 @@ import { weighKind } from '../walks/weights.ts';
 import { Unsupported } from './cases.ts';
 import { UnboundedGrowth } from './counter-fields.ts';
 import { ZoneGoals, type ZoneGoal } from './goals.ts';
+import { maySpendInCycle } from './liveness/budget-cycles.ts';
 import { CellGraph } from './liveness/cells.ts';
 import { violatedAmong, productOfCells, suspectComponents } from './liveness/components.ts';
 import { Livelocks } from './liveness/livelock.ts';
@@ -147,7 +148,6 @@ export class ZoneRun {
   readonly summaries: MessageSummaries;
   readonly #model: Model;
   readonly #onlyLearns: boolean;
-  readonly #isClimbed: boolean;
   #cells: CellGraph | undefined;
   /**
    * The predicates of the liveness properties. While the zones are explored, these predicates are only evaluated to
@@ -174,15 +174,8 @@ export class ZoneRun {
   /**
    * @param tried - The ways to store zones, the coarsest first.
    * @param onlyLearns - Whether to decide nothing, and only collect the constants with which the code compares times.
-   * @param isClimbed - Whether the climb checks liveness beyond the budgets of the model.
    */
-  constructor(
-    model: Model,
-    tried: readonly Precision[] = precisions,
-    onlyLearns = false,
-    isClimbed = false,
-  ) {
-    this.#isClimbed = isClimbed;
+  constructor(model: Model, tried: readonly Precision[] = precisions, onlyLearns = false) {
     this.#onlyLearns = onlyLearns;
     this.#otherPredicates = Object.values(model.properties).flatMap((one) =>
       isLiveness(one) ? predicatesIn(one) : [],
@@ -514,10 +507,12 @@ export class ZoneRun {
     const isDemanded = (one: ZoneEffect) =>
       (one.action as Action).kind === 'timeout' || cells.classesOf(one).length > 0;
     // No cycle violates the property, but a budget has cut off a step that fairness demands. So the property may only
-    // seem to hold because no fair run stays within the budgets. Leave it to a search in ticks, unless the climb checks
-    // the runs beyond the budgets.
-    if (components.length === 0 && !this.#isClimbed && beyond.some(isDemanded))
+    // seem to hold because no fair run stays within the budgets. Leave it to a search in ticks.
+    if (components.length === 0 && beyond.some(isDemanded))
       throw new Unsupported('a budget ends runs that fairness would continue');
+    const mayHideCycle = components.length === 0 && beyond.length > 0;
+    if (mayHideCycle && (yield* maySpendInCycle(this.graph, vertices, terms.violations)))
+      throw new Unsupported('a step that spends a budget may be part of a livelock');
     if (components.length === 0) return !cells.hasGap;
     this.hinted.add(name);
     const livelocks = new Livelocks(cells, this.runs, vertices, components);

@@ -29,7 +29,8 @@ export const agingPolicy: SearchPolicy = {
 function agedVariant(ledger: CheckLedger): Variant {
   const { model } = ledger;
   const aged = ledger.last('aging');
-  if (aged === undefined) return furtherVariant(ledger, 'aging', firstAgedModel(model));
+  if (aged === undefined)
+    return furtherVariant(ledger, 'aging', firstAgedModel(model, ledger.options.sampledAfterMs));
   if ((aged.whyUnsearchable ?? ledger.stop) !== undefined || ledger.isFinal) return aged;
   // While a search such as zones gets nearly all the work, the variant isn't replaced: zones may still find more
   // durations, or prove the model.

@@ -45,8 +45,8 @@ function isBeyondCovering(property: Property): boolean {
 
 /**
  * Whether the bounded search should wait, because the covering search is still at work on a safety property and hasn't
- * taken long. The bounded search needs the local states of a complete covering search to tell that its bound on copies
- * is too low for a pass.
+ * taken long. The bounded search needs the local states of a complete covering search to tell that more copies
+ * may show a bug.
  * This rule changes the schedule in `model-tests/searches/covering/covering.long.test.ts`.
  */
 function waitsForCovering(variant: Variant): boolean {

@@ -40,7 +40,7 @@ export const budgetsPolicy: SearchPolicy = {
   evict: (_, sliced) => ({ outcome: sliced.outcome(), state: 'abandoned' }),
 };
 
-/** Whether the best result to expect is that the properties hold within budgets that Faultline chooses. */
+/** Whether the best result to expect is an offer of budgets. */
 function needsBudgets(ledger: CheckLedger): boolean {
   const { primary, options, oddDelay } = ledger;
   const variants = [primary, ledger.last('aging') ?? primary];
@@ -67,21 +67,22 @@ function needsBudgets(ledger: CheckLedger): boolean {
   return oddDelay !== undefined || !(isProving || primary.isDecided);
 }
 
-/** Whether the checks with budgets should go on: to find budgets within which the properties hold, or to raise them. */
+/** Whether the checks with budgets should go on: to find budgets to offer, or to raise them. */
 function hasWorkLeft(search: ScheduledSearch): boolean {
   const { ledger } = search.variant;
-  const { untilPass, afterPass, whileIncomplete } = workLimits.budgets;
+  const { untilCovered, usual, whileIncomplete } = workLimits.budgets;
   const { ownWork = 0 } = search.status;
   const completed = search.fact('completed budgets');
   const callersMax = ledger.settings.workMax ?? Infinity;
-  // Until some budgets give a pass, the checks go on up to a fixed amount of work.
+  // The checks get the most work until they have covered two overlapping jobs, which many bugs need.
   // This rule changes the schedule of `check specs/examples/growing/election.ts`.
-  if (completed?.isPassing !== true) return ownWork < Math.min(untilPass, callersMax);
+  if (completed?.coversAll !== true || completed.max === 1)
+    return ownWork < Math.min(untilCovered, callersMax);
   const nextFits = (workMax: number) =>
     completed.nextWork < Math.min(workMax, callersMax) && ownWork < overrunFactor * workMax;
-  // After a pass, the budgets rise only while the next check is expected to be cheap.
+  // After that, the budgets rise only while the next check is expected to be cheap.
   // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
-  if (nextFits(afterPass)) return true;
+  if (nextFits(usual)) return true;
   const isMissed = (name: string) => !completed.reached().has(name);
   // If another search has taken a transition that no run within the budgets takes, a higher budget may show a bug, so
   // the checks get more work.

@@ -1,7 +1,7 @@
 /**
  * The policy of the climb, which raises numbers and lengths in random runs. It tells the other policies whether the
  * model keeps growing, and finds bugs behind high thresholds. If Faultline has chosen budgets, a bound or a horizon,
- * the check doesn't pass until the climb has looked beyond them. See ADR 33.
+ * the check doesn't end until the climb has looked beyond them. See ADR 33.
  */
 import type { PropertyResult } from '../../../engine/verdict/verdict.ts';
 import { hasClocks } from '../../../protocol/model.ts';
@@ -91,7 +91,7 @@ function isDue(ledger: CheckLedger): boolean {
   // climb continues those runs to look for a livelock.
   // This rule changes the schedule in `model-tests/searches/bounds/designs.long.test.ts`.
   if (!mayRunBeside) return !isProving && searches.some(({ outcome }) => outcome?.bound);
-  // If the result will rest on a limit that Faultline has chosen, the climb starts at once: the check can't pass
+  // If the result will rest on a limit that Faultline has chosen, the climb starts at once: the check can't end
   // without it.
   // This rule changes the schedule in `model-tests/searches/zones/combined.long.test.ts`.
   if (hasChosenLimit(ledger)) return true;
@@ -200,7 +200,7 @@ function hasChosenLimit(ledger: CheckLedger): boolean {
   // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if ((eventsMax ?? depthMax ?? mutant ?? ledger.settings.hasChosenBudgets) !== undefined)
     return false;
-  if (ledger.passesInBudgets) return true;
+  if (ledger.isCoveredInBudgets) return true;
   const variant = aged ?? ledger.primary;
   if (variant.isDecided) return false;
   const hasAgingFailed = aged?.first !== undefined && aged.running.length === 0;

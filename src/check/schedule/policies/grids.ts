@@ -60,9 +60,9 @@ export const gridsPolicy: SearchPolicy = {
     if (ledger.searches.some(mayProve) || ledger.isFinal || ledger.oddDelay) return [];
     // If the properties hold within chosen budgets, no grid starts here: each check with budgets has tried its own
     // grids.
-    if (ledger.passesInBudgets) return [];
+    if (ledger.isCoveredInBudgets) return [];
     // If all properties hold in scopes that cover every moment, a further grid would add nothing.
-    if (ledger.passingScopes?.every(({ grid }) => grid === undefined)) return [];
+    if (ledger.coveredScopes?.every(({ grid }) => grid === undefined)) return [];
     const next = nextGrid(ledger);
     return next === undefined ? [] : [next];
   },

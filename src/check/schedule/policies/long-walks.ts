@@ -37,6 +37,6 @@ export const longWalksPolicy: SearchPolicy = {
     const { ledger } = variant;
     if (ledger.isFinal || variant.isOver) return true;
     if (status.hasFinding === true || triesBudgets(ledger)) return false;
-    return work >= workLimits.walks[ledger.passesInBudgets ? 'beyondHighBound' : 'beyondHorizon'];
+    return work >= workLimits.walks[ledger.isCoveredInBudgets ? 'beyondBudgets' : 'beyondHorizon'];
   },
 };

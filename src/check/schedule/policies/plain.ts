@@ -13,7 +13,6 @@ import { ExplicitSearch } from '../../../searches/plain/adapter.ts';
 import { CheapestSearch } from '../../../searches/plain/cheapest.ts';
 import { finishedSearch, type SlicedSearch } from '../../../searches/sliced-search.ts';
 import { withAids } from '../../aids.ts';
-import { leastBound } from '../../ledger.ts';
 import { failedStart } from '../../machine/findings.ts';
 import { isFailedStart } from '../../machine/thrown-errors.ts';
 import type { CheckLedger } from '../check-ledger.ts';
@@ -108,8 +107,9 @@ function waitsForAging(ledger: CheckLedger): boolean {
   const aged = ledger.last('aging');
   if (!ledger.readsClock || aged?.whyUnsearchable !== undefined) return false;
   if (aged?.first === undefined) return !ledger.isFinal;
-  // With the user's `eventsMax`, the search up to the horizon never starts: aging covers every run within that bound.
-  if (eventsMax !== undefined) return true;
+  // With the user's `eventsMax`, no run reaches the horizon. So its search covers that bound without aging's samples,
+  // once aging has looked for cycles in which time passes.
+  if (eventsMax !== undefined) return aged.running.length > 0 || ledger.isFinal || aged.isViolated;
   // If aging has decided the model and the caller reports aging's number of states, as `faultline check` does, the
   // search up to the horizon never starts.
   // This rule changes the schedule in `model-tests/searches/turns/every-caller.slow.test.ts`.
@@ -121,42 +121,43 @@ function waitsForAging(ledger: CheckLedger): boolean {
 
 /**
  * Whether the plain search should go on to the user's `statesMax` to find the bug of a mutation. That is so if the
- * model keeps growing, and the bound on runs reached so far is too low for a verdict.
+ * model keeps growing, and only a bound on runs has been completed.
  */
 function mayFindMutation({ variant }: ScheduledSearch): boolean {
   const { model, options, settings } = variant.ledger;
-  const bound = variant.ledger.fact('completed bound')?.bound;
   const hasRoom = options.statesMax !== undefined && !settings.workMax;
-  const isShort = bound !== undefined && bound.max < leastBound(bound.counts);
-  return model.mutation !== undefined && hasRoom && isShort && needsBound(variant);
+  const hasBound = variant.ledger.knows('completed bound');
+  return model.mutation !== undefined && hasRoom && hasBound && needsBound(variant);
 }
 
 /** Whether the search up to the default horizon can add nothing to what other searches have found. */
 function isHorizonUseless(variant: Variant): boolean {
   const { ledger, running } = variant;
+  if (ledger.options.eventsMax !== undefined) return false;
   // If aging has decided the model for all time, and the caller reports aging's number of states, the horizon adds
   // nothing.
   // This rule changes the schedule in `model-tests/searches/turns/giving-up.slow.test.ts`.
   if (ledger.options.agesFirst === true && ledger.isDecidedByAging) return true;
   if (!ledger.outlastsHorizon || !mayGiveUpEarly(variant) || running.some(isHalfDone)) return false;
-  // The horizon is too short to pass. So its search adds nothing if another search, such as zones, has already given a
-  // pass that covers every moment.
-  return ledger.passingScopes?.every(({ grid }) => grid === undefined) === true;
+  // A delay outlasts the horizon. So its search adds nothing if another search, such as zones, has already covered
+  // every moment.
+  return ledger.coveredScopes?.every(({ grid }) => grid === undefined) === true;
 }
 
 /** The work after which the searches up to the default horizon give up. */
 function workMaxUpToHorizon(variant: Variant): number {
   const { ledger } = variant;
   const { likely, unlikely } = workLimits.clocks;
-  const { checkpoint, workers, statesMax } = ledger.options;
+  const { checkpoint, workers, statesMax, eventsMax } = ledger.options;
   const growth = growthIn(variant);
+  if (eventsMax !== undefined) return Infinity;
   // If aging has decided the model, the search up to the horizon only counts states, so its work is limited. It isn't
   // if the caller has set `checkpoint`, `workers` or `statesMax`, and so waits for that number.
   if (ledger.last('aging')?.isDecided === true)
     return (checkpoint ?? workers ?? statesMax) === undefined ? likely : Infinity;
   // If an option has asked for this very search, the search never gives up.
   if (!variant.allowsHelpers) return Infinity;
-  // If a delay outlasts the default horizon, that horizon is too short to pass, so its search gives up early.
+  // If a delay outlasts the default horizon, the search up to that horizon can show little, so it gives up early.
   // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (ledger.outlastsHorizon) return unlikely;
   // If a delay has far too many ticks, or a process's data keeps growing, the search up to the horizon gives up early.

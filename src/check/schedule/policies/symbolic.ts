@@ -1,4 +1,6 @@
 /** The policy of the symbolic search, which stores sets of states as decision diagrams. See ADR 22. */
+import type { Model } from '../../../protocol/model.ts';
+import { isLiveness } from '../../../protocol/property.ts';
 import type { EarlyTrace } from '../../../searches/sliced-search.ts';
 import { SymbolicSearch } from '../../../searches/symbolic/adapter.ts';
 import { withAids } from '../../aids.ts';
@@ -26,6 +28,7 @@ const asHelper = helperPolicy({
   isDue: (variant) =>
     variant.model.processes.length > 1 &&
     variant.options.statesMax === undefined &&
+    !hasBudgetedLiveness(variant.model) &&
     !variant.first!.knows('unbounded messages'),
   isFutile: ({ variant }) => hasUnboundedCopies(variant),
   start: (variant) => {
@@ -55,8 +58,16 @@ export const symbolicAlonePolicy: SearchPolicy = {
   name: 'symbolic',
   nameOn: undefined,
   runsAlone: true,
-  start: ({ model, options }) => new SymbolicSearch(model, withAids(options)),
+  start: (variant) =>
+    hasBudgetedLiveness(variant.model)
+      ? plainPolicy.start(variant)
+      : new SymbolicSearch(variant.model, withAids(variant.options)),
 };
+
+/** Only a search of single states finds the cycles that pass through a step with a budget. */
+function hasBudgetedLiveness({ budgets, properties }: Model): boolean {
+  return budgets !== undefined && Object.values(properties).some(isLiveness);
+}
 
 /**
  * Whether the symbolic search should go on to count the states, because the caller waits for the plain search. That

@@ -1,7 +1,6 @@
 /** The policy of random walks. They prove nothing, but many bugs in the order of events lie just beyond a low bound. */
 import { showsWitness } from '../../../protocol/property-scopes.ts';
 import { WalkSearch } from '../../../searches/walks/adapter.ts';
-import { leastBound } from '../../ledger.ts';
 import type { CheckLedger } from '../check-ledger.ts';
 import { isEndInSight } from '../estimates.ts';
 import { isSettledOrGivesUp } from '../giving-up.ts';
@@ -21,11 +20,6 @@ const weightWithoutHope = 0.25;
  * If limits have ended all provers, random walks go on until their work is the variant's work divided by this number.
  */
 const lastResortParts = 10;
-/**
- * Random walks get more work beyond a bound on runs that is less than this many times the minimum for
- * `holds in bounds`.
- */
-const lowBoundFactor = 2;
 
 /** Walks join a plain search that needs help, once the check has taken some time or no proof is expected. */
 export const walksPolicy: SearchPolicy = {
@@ -76,8 +70,6 @@ function areLastResort(variant: Variant): boolean {
 
 /** The work that walks get in a model whose result rests on budgets or on a bound. */
 function workBeyondBound(ledger: CheckLedger): number {
-  const bound = ledger.fact('completed bound')?.bound;
-  const hasBudgets = triesBudgets(ledger) || ledger.passesInBudgets;
-  const isLow = bound === undefined || bound.max < lowBoundFactor * leastBound(bound.counts);
-  return workLimits.walks[isLow && !hasBudgets ? 'beyondLowBound' : 'beyondHighBound'];
+  const hasBudgets = triesBudgets(ledger) || ledger.isCoveredInBudgets;
+  return workLimits.walks[hasBudgets ? 'beyondBudgets' : 'beyondBound'];
 }

@@ -4,13 +4,15 @@
  * many ticks. See ADR 36.
  */
 import { scriptsOfFunctions } from '../../../engine/functions/function-internals.ts';
-import { hasLeftConstraint } from '../../../engine/system/time/horizon.ts';
+import { hasLeftConstraint, timeAfter } from '../../../engine/system/time/horizon.ts';
+import type { Model } from '../../../protocol/model.ts';
+import { askingOnly } from '../../../searches/sliced-search.ts';
 import { ZoneSearch } from '../../../searches/zones/adapter.ts';
 import { isZoneProperty } from '../../../searches/zones/scope.ts';
 import { missesMoments } from '../../outcome-entries.ts';
-import { hasManyTicks, resultsFrom } from '../../ledger.ts';
+import { hasManyTicks, resultsFrom, undismissedViolationsIn } from '../../ledger.ts';
 import type { CheckLedger } from '../check-ledger.ts';
-import { allowsZones, furtherVariant } from '../create-variants.ts';
+import { furtherVariant } from '../create-variants.ts';
 import { favorsPlain, needsHelp } from '../needs-help.ts';
 import { mayProve, shares, type ScheduledSearch, type SearchPolicy } from '../search-policy.ts';
 import { workLimits } from '../work-limits.ts';
@@ -27,19 +29,21 @@ export const zonesPolicy: SearchPolicy = {
   dueOn: (ledger, earlier) => {
     const last = earlier.at(-1);
     if (last !== undefined && !mayStartAgain(last)) return [];
-    if (!allowsZones(ledger) || isNeedless(ledger) || !isDue(ledger)) return [];
-    return [furtherVariant(ledger, 'zones', ledger.model, last?.variant)];
+    if (!ledger.hasZones || ledger.model.protocol.machine) return [];
+    if (isNeedless(ledger) || !isDue(ledger)) return [];
+    return [furtherVariant(ledger, 'zones', modelForZones(ledger), last?.variant)];
   },
   start: ({ model, ledger }) => {
     if (scriptsOfFunctions() === undefined) return 'it needs the inspector of Node';
+    const { time } = ledger.model;
     return new ZoneSearch(model, {
       statesMax: ledger.options.statesMax,
       bytesMax: ledger.options.bytesMax,
       isHeldBack: hasUsersBound(ledger),
       learns: ledger.readsClock,
+      lastTime: time.horizon && timeAfter(time.horizon, time),
       isAlone: () => ledger.oddDelay !== undefined,
-      isClimbed: ledger.settings.hasChosenBudgets === true,
-      resultsFrom: (entries) => resultsFrom(entries, model),
+      resultsFrom: (entries) => resultsFrom([ledger.declaration, ...entries], model),
     });
   },
   share: (search) => (search.work < leadWorkOf(search) ? shares.lead : shares.background),
@@ -51,6 +55,14 @@ export const zonesPolicy: SearchPolicy = {
   evict: (_, sliced) => ({ outcome: sliced.giveUp!(), state: 'abandoned' }),
 };
 
+/** With the user's horizon, zones get the model for all time, and only the properties that are violated at the horizon. */
+function modelForZones({ model, entries }: CheckLedger): Model {
+  const { horizon, ...time } = model.time;
+  if (horizon === undefined) return model;
+  const suspected = undismissedViolationsIn(entries).map(({ property }) => property);
+  return { ...askingOnly(model, suspected), time };
+}
+
 /**
  * Whether the zone search should start again. Zones prove nothing while a user's bound, such as a constraint, may cut
  * off runs, but the searches in ticks have since shown that it cuts off none.
@@ -61,6 +73,9 @@ function mayStartAgain(last: ScheduledSearch): boolean {
 }
 
 function isDue(ledger: CheckLedger): boolean {
+  // With the user's horizon, zones only look at the later times that a deadlock or a cycle at the horizon depends on.
+  if (ledger.model.time.horizon !== undefined)
+    return undismissedViolationsIn(ledger.entries).length > 0;
   // If a delay isn't a multiple of the tick, no search in ticks can run, so zones start at once.
   // This rule changes the schedule in `model-tests/searches/zones/zones.long.test.ts`.
   if (ledger.oddDelay !== undefined) return true;
@@ -103,7 +118,7 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
 
 function hasResultInTicks(ledger: CheckLedger): boolean {
   const { primary } = ledger;
-  return primary.isOver || (ledger.passesInBudgets && !primary.searches.some(mayProve));
+  return primary.isOver || (ledger.isCoveredInBudgets && !primary.searches.some(mayProve));
 }
 
 /**

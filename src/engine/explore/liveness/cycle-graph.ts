@@ -50,10 +50,11 @@ export function* cycleGraph(
   const judges = fairness.map((fair) => new FairnessJudge(fair));
   const reader = new StepReader(found, recurrence);
   yield 5 * count;
+  const isWanted = (state: number) => found.merged?.isKept(state) !== false && isOpen(state);
   const isKept = new Uint8Array(count);
   const links = new TransitionList();
   for (let state = 0; state < found.expandedCount;) {
-    state = reader.read(state, isOpen);
+    state = reader.read(state, isWanted);
     for (let at = 0; at < reader.count; at += 1) {
       for (const judge of judges) if (reader.canStay(at, judge)) isKept[reader.members[at]!] = 1;
       if (mayStay?.(reader.members[at]!) === true) isKept[reader.members[at]!] = 1;

@@ -140,7 +140,7 @@ export class StepReader {
     isWanted: (state: number) => boolean,
     end = this.#found.expandedCount,
   ): number {
-    const { system, store, stateCount } = this.#found;
+    const { system, store, stateCount, merged } = this.#found;
     let state = first;
     for (this.count = 0; state < end && this.count < batchStates; state += 1) {
       if (isWanted(state)) this.members[this.count++] = state;
@@ -150,7 +150,8 @@ export class StepReader {
       if (system.isTable === true) at = this.#expandFrom(at);
       if (at < this.count) this.#expand(at);
     }
-    store.findRecurring(this.#sink, this.#recurrence);
+    if (merged === undefined) store.findRecurring(this.#sink, this.#recurrence);
+    else merged.findTargets(this.#sink);
     if (stateCount === undefined) return state;
     for (let step = 0; step < this.#sink.count; step += 1)
       if (this.targets[step]! >= stateCount) this.targets[step] = -1;

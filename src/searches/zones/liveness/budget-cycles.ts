@@ -1,0 +1,59 @@
+/**
+ * The counters of budgets are a part of each discrete state, so the graph of zones has no cycle through a step that spends
+ * a budget. But the protocol may have one. This file tells whether that is possible.
+ */
+import { getOrMake } from '../../../base/maps.ts';
+import type { Buchi } from '../../../engine/explore/liveness/buchi.ts';
+import { acceptingCycles } from '../../../engine/explore/liveness/fair-components.ts';
+import { strongComponents } from '../../../engine/explore/liveness/strong-components.ts';
+import { finish, type Pausable } from '../../../engine/explore/pausable.ts';
+import { workSpentIn } from '../../../engine/reference/reference-steps.ts';
+import type { DiscreteState } from '../discrete-states.ts';
+import type { ZoneGraph } from '../zone-graph.ts';
+import type { Vertex } from './components.ts';
+
+/**
+ * Whether a step that spends a budget may lie on a cycle that violates a property. It only compares processes and
+ * messages, without their times and counters, so it never misses such a cycle.
+ */
+export function* maySpendInCycle(
+  graph: ZoneGraph,
+  vertices: readonly Vertex[],
+  violations: Buchi,
+): Pausable<boolean> {
+  const { after } = acceptingCycles(violations);
+  const waiting = new Set(
+    vertices
+      .filter(({ parent, cell }) => parent && after(cell.label).some((moves) => moves.length > 0))
+      .map(({ cell }) => cell.node.discrete),
+  );
+  const numbers = new Map<string, number>();
+  for (const state of waiting) getOrMake(numbers, keyOf(state), () => numbers.size);
+  const targets = Array.from(numbers, (): number[] => []);
+  const spending: (readonly [from: number, to: number])[] = [];
+  for (const state of waiting) {
+    const from = numbers.get(keyOf(state))!;
+    for (const next of graph.successorsOf(state)) {
+      const to = numbers.get(keyOf(next));
+      if (to === undefined) continue;
+      targets[from]!.push(to);
+      if (workOf(next) > workOf(state)) spending.push([from, to]);
+    }
+    yield;
+  }
+  const offsets = new Int32Array(targets.length + 1);
+  for (const [from, { length }] of targets.entries()) offsets[from + 1] = offsets[from]! + length;
+  const components = finish(
+    strongComponents({ offsets, targets: Int32Array.from(targets.flat()) }),
+  );
+  return spending.some(([from, to]) => components[from] === components[to]);
+}
+
+function keyOf({ parts: { processes, messages } }: DiscreteState): string {
+  const messageIds = messages.map(({ id }) => id).toSorted((one, other) => one - other);
+  return `${processes.map(({ id }) => id).join()} ${messageIds.join()}`;
+}
+
+function workOf({ parts }: DiscreteState): number {
+  return workSpentIn(parts.globalPart.data);
+}
