@@ -35,6 +35,7 @@ import { recordWork } from '../state/homework.ts';
 import { currentPlace, lessonPlace, movesHere, open, type LessonPlace } from '../state/lab.ts';
 import { hidden, isFigure, isGuided, isInView, isSimple, showOnly } from '../state/layout.ts';
 import { doneLessons, notices, rememberLessons, sitePath, specs } from '../state/page.ts';
+import { releaseOwnSteps } from './discarded-runs.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
 import { goTo, shownOrder } from './steps.ts';
@@ -300,6 +301,7 @@ export function nextStage({ lesson, stage }: LessonPlace): void {
   const isAside = refutation.value !== undefined;
   // The next stage begins where the steps end, not in the middle.
   if (playing.value !== 'no') goTo({ step: Infinity });
+  releaseOwnSteps();
   const next = lesson.stages[stage + 1];
   if (next === undefined) rememberLessons([lesson.id]);
   // A story continues from the stored solutions, because its steps may not be possible from elsewhere.

@@ -1,3 +1,4 @@
+import { batch } from '@preact/signals';
 import { inReadingOrder } from '../../report/text-layout.ts';
 import { earlierServerNotes } from '../../traces/files/earlier-servers.ts';
 import { linkIn, linkText, settingsOf, unreadStep, type Link } from '../../traces/files/link.ts';
@@ -5,9 +6,17 @@ import type { TraceFile } from '../../traces/files/trace-file.ts';
 import { linkToRun, openLink } from '../../traces/files/trace-link.ts';
 import type { Lesson } from '../../traces/lessons/lesson.ts';
 import { ModelStepper } from '../../traces/simulation/stepper.ts';
+import { withOtherBranches, writtenBranches, type WrittenBranch } from '../session/branches.ts';
 import { panesOfLesson, playOfStage } from '../session/lessons.ts';
 import { wholeSentence } from '../session/wording.ts';
-import { alarmsAt, discardCheck, lessonPlace, open, type LessonPlace } from '../state/lab.ts';
+import {
+  alarmsAt,
+  discardCheck,
+  lessonPlace,
+  open,
+  type LessonPlace,
+  type OpenProtocol,
+} from '../state/lab.ts';
 import { isPresented, presenterView, shownPanes, showOnly } from '../state/layout.ts';
 import {
   address,
@@ -20,13 +29,16 @@ import {
   specs,
 } from '../state/page.ts';
 import { addressOf, loadSpec, type SpecEntry } from '../state/spec-files.ts';
-import { begin, selectedNode, withCycle, type Run } from '../../traces/simulation/run.ts';
+import { begin, selectedNode, tipsOf, withCycle, type Run } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import { playOf, type Play } from '../session/play.ts';
 
 /** Opens the page that an address stands for. */
 export async function openAddress(hash: string): Promise<void> {
   address.value = location.href;
+  // A pending link belongs to the entry that the reader has left.
+  waiting = undefined;
+  const { branches } = (history.state ?? {}) as Partial<HistoryState>;
   const link = linkIn(hash);
   const entry = specs.value.find(({ name }) => name === link?.settings.spec);
   if (link === undefined || entry === undefined) {
@@ -52,15 +64,9 @@ export async function openAddress(hash: string): Promise<void> {
     const isPlain = link.settings.size === undefined && link.choices.length === 0;
     const stagePlay =
       place === undefined || !isPlain
-        ? playOf(settings, session)
+        ? playOf(settings, branches === undefined ? session : withOtherBranches(session, branches))
         : playOfStage({ protocol: loaded.protocol, spec: entry.name, ...place });
-    const before = [open.value?.entry, lessonPlace.value?.lesson.id];
-    const isOtherPage = before[0] !== entry || before[1] !== lesson?.id;
-    // The browser keeps the position in the page before, and restores it when that one is loaded again.
-    if (isOtherPage && pageState.value.kind !== 'loading') scrollTo(0, 0);
-    discardCheck();
-    open.value = { ...stagePlay, entry, loaded };
-    lessonPlace.value = place;
+    enter({ ...stagePlay, entry, loaded }, place);
     const unread = unreadStep(hash);
     notices.value = [
       ...(unread === undefined ? [] : [unread]),
@@ -69,11 +75,27 @@ export async function openAddress(hash: string): Promise<void> {
       ...earlierServerNotes(selectedNode(session).stepper.model),
     ];
     openPanes(link, place);
-    pageState.value = { kind: 'lab' };
-    document.title = `${inReadingOrder(entry.title)} · Faultline lab`;
   } catch (error) {
     pageState.value = { kind: 'failed', problem: problemOf(error) };
   }
+}
+
+/** Makes a protocol the open one. */
+function enter(shown: OpenProtocol, place: LessonPlace | undefined): void {
+  // The browser keeps the position in the page before, and restores it when that one is loaded again.
+  if (isOtherPage(shown, place) && pageState.value.kind !== 'loading') scrollTo(0, 0);
+  discardCheck();
+  // The goal of a stage must not see the steps of another stage.
+  batch(() => {
+    open.value = shown;
+    lessonPlace.value = place;
+  });
+  pageState.value = { kind: 'lab' };
+  document.title = `${inReadingOrder(shown.entry.title)} · Faultline lab`;
+}
+
+function isOtherPage({ entry }: OpenProtocol, place: LessonPlace | undefined): boolean {
+  return open.value?.entry !== entry || lessonPlace.value?.lesson.id !== place?.lesson.id;
 }
 
 /** An address with only the name of a protocol opens the variant that its recorded answer is about. */
@@ -113,21 +135,33 @@ async function openTrace(file: TraceFile): Promise<void> {
     ];
     return;
   }
-  if (open.value?.entry !== entry) await openAddress(`#${entry.name}`);
-  const shown = open.value;
-  if (shown?.entry !== entry) return;
+  const loaded = await loadSpec(addressOf(entry.module), entry.protocol);
   const { replayTrace } = await import('../../traces/files/replay.ts');
-  const { protocol } = shown.loaded;
-  const trace = replayTrace(protocol, file);
+  // A new version of the user's file has arrived in the meantime.
+  if (!specs.value.includes(entry)) return openTrace(file);
+  const trace = replayTrace(loaded.protocol, file);
   const { settings, isExact } = settingsOf(trace.model, entry.name);
   const stepper = new ModelStepper(trace.model);
   const steps = trace.steps.map(({ action }) => action);
   const { session } = follow(begin(stepper, trace.initial), { steps });
   const cycled = trace.cycle === undefined ? session : withCycle(session, trace.cycle);
-  showPlay(playOf(settings, cycled), [
+  const place = open.value?.entry === entry ? lessonPlace.value : undefined;
+  showProtocol({ ...playOf(settings, cycled), entry, loaded }, place, [
     ...(isExact ? [] : ['The network or fault settings of this file cannot be stored in a link.']),
     ...earlierServerNotes(trace.model),
   ]);
+}
+
+/** Replaces the protocol, its run and the stage of a lesson. */
+export function showProtocol(
+  shown: OpenProtocol,
+  place: LessonPlace | undefined,
+  found: readonly string[] = [],
+): void {
+  const hasOtherPanes = isOtherPage(shown, place) || lessonPlace.value?.stage !== place?.stage;
+  enter(shown, place);
+  if (hasOtherPanes) showOnly(place && panesOfLesson(place));
+  showPlay(shown, found);
 }
 
 /** Replaces the session and keeps the model. */
@@ -156,7 +190,7 @@ export function writeAddress(kind: AddressKind): void {
   if (shown === undefined) return;
   const place = lessonPlace.value;
   const panes = shownPanes(place && panesOfLesson(place));
-  putIntoAddress(kind, () => {
+  putIntoAddress(kind, shown.session, () => {
     const lesson = place && { id: place.lesson.id, stage: place.stage };
     const link = linkToRun(shown.settings, shown.session, lesson);
     return linkText({ ...link, panes });
@@ -184,11 +218,18 @@ function tellStep(session: Run): void {
  */
 export type AddressKind = 'step' | 'place';
 
+/** What an entry of the browser's history holds beside its link. It survives a reload. */
+interface HistoryState {
+  /** Undefined if the link says everything. */
+  readonly branches: readonly WrittenBranch[] | undefined;
+}
+
 /** A link that is not yet in the address. */
 interface Waiting {
   readonly kind: AddressKind;
   /** The previous link. If the reader has followed another one since, this link is dropped. */
   readonly before: string;
+  readonly session: Run;
   readonly linkOf: () => string;
 }
 
@@ -205,10 +246,10 @@ const patienceMs = 1000;
  *
  * @param linkOf - Makes the link to the current state, from `#` on.
  */
-function putIntoAddress(kind: AddressKind, linkOf: () => string): void {
+function putIntoAddress(kind: AddressKind, session: Run, linkOf: () => string): void {
   // The back button should return to the last step.
   if (kind === 'place') writePendingLink();
-  waiting = { kind, before: location.hash, linkOf };
+  waiting = { kind, before: location.hash, session, linkOf };
   if (kind === 'place') writePendingLink();
   else writeAfter(restMs);
 }
@@ -220,16 +261,23 @@ export function writePendingLink(): void {
   waiting = undefined;
   if (written?.before !== location.hash) return;
   const link = written.linkOf();
-  if (link === location.hash) return;
+  const state = historyStateOf(written.session);
+  if (link === location.hash && JSON.stringify(state) === JSON.stringify(history.state ?? {}))
+    return;
   try {
-    if (written.kind === 'place') history.pushState(null, '', link);
-    else history.replaceState(null, '', link);
+    if (written.kind === 'place') history.pushState(state, '', link);
+    else history.replaceState(state, '', link);
     address.value = location.href;
   } catch {
     // Safari allows 100 addresses in 30 seconds, which fast playback exceeds.
     waiting = written;
     writeAfter(patienceMs);
   }
+}
+
+function historyStateOf(session: Run): HistoryState {
+  const isPlain = tipsOf(session).length === 1 && session.names.size === 0;
+  return { branches: isPlain ? undefined : writtenBranches(session) };
 }
 
 function writeAfter(ms: number): void {

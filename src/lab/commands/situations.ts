@@ -2,7 +2,8 @@ import type { SituationSteps } from '../../protocol/view.ts';
 import { budgetsOf } from '../../traces/files/link.ts';
 import { whyNoFailureOf } from '../session/faults.ts';
 import { open, type OpenProtocol } from '../state/lab.ts';
-import { notices, problemOf, tellUndoable } from '../state/page.ts';
+import { notices, problemOf } from '../state/page.ts';
+import { offerReturn } from './discarded-runs.ts';
 import { show, showPlay } from './open.ts';
 import { playSteps } from './player.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
@@ -34,9 +35,7 @@ export function playSituation(title: string): void {
     playSteps(selectedNode(play.session).depth);
     scrollToStage();
     const count = steps.length === 1 ? '1 step was' : `${steps.length} steps were`;
-    tellUndoable(`${count} taken: ${title}.`, () =>
-      play === before ? show(before.session, 'place') : showPlay(before),
-    );
+    offerReturn(`${count} taken: ${title}.`, before);
   } catch (error) {
     notices.value = [problemOf(error)];
   }

@@ -8,6 +8,7 @@ import { withAllRepairs, withFurtherMove, type FurtherMove } from '../session/fu
 import { swapped } from '../session/swap.ts';
 import { furtherHere, movesHere, open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
+import { markOwnStep, offerReturn } from './discarded-runs.ts';
 import { show, showPlay } from './open.ts';
 import { playing, stopPlaying } from './player.ts';
 import {
@@ -45,6 +46,7 @@ export function takeAction(choice: number): void {
   // Time passes on after the reader has interfered.
   if (playing.value !== 'time') stopPlaying();
   const next = take(session, choice, taken);
+  markOwnStep(selectedNode(next));
   const isBranch = next.nodes.length > session.nodes.length && session.selected !== session.tip;
   show(next, isBranch ? 'place' : 'step');
   if (isBranch) {
@@ -57,7 +59,7 @@ export function takeAction(choice: number): void {
 function takeFurther(shown: OpenProtocol, further: FurtherMove): void {
   const larger = withFurtherMove(shown, further);
   takeIn(larger);
-  if (larger.notice !== '') tellUndoable(larger.notice, () => showPlay(shown));
+  if (larger.notice !== '') offerReturn(larger.notice, shown);
 }
 
 /** Repairs all failures that the protocol can repair, and says which remain. */
@@ -73,7 +75,7 @@ export function repairAll(): void {
   if (play.model === shown.model) show(play.session, isBranch ? 'place' : 'step');
   else showPlay(play);
   const text = `${isBranch ? branchNotice : ''} ${notice}`.trim();
-  if (text !== '') tellUndoable(text, () => showPlay(shown));
+  if (text !== '') offerReturn(text, shown);
 }
 
 /** Opens a larger model, and takes one of its enabled actions. */
@@ -164,7 +166,7 @@ export function beginIn(initial: number): void {
   if (shown !== undefined) show(begin(selectedNode(shown.session).stepper, initial), 'place');
 }
 
-/** Opens another model of the protocol and repeats the current steps as far as they are possible. */
+/** Opens another model of the protocol and repeats all branches as far as they are possible. */
 export function changeModel(changes: Partial<Settings>, keepSteps = true): void {
   const shown = open.value;
   if (shown === undefined) return;
@@ -230,7 +232,8 @@ export function applyMutation(mutation: string | undefined): void {
 function stepsKept(shown: OpenProtocol, changes: Partial<Settings>): number {
   if (tipOf(shown.session).depth === 0) return 0;
   try {
-    return tipOf(inOtherModel(shown, changes).play.session).depth;
+    const atEnd = { ...shown, session: select(shown.session, shown.session.tip) };
+    return selectedNode(inOtherModel(atEnd, changes).play.session).depth;
   } catch {
     return 0;
   }

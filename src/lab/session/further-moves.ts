@@ -8,13 +8,12 @@ import { withTimingOf } from '../../engine/system/time/clock-probe.ts';
 import { getOrMake, memoize } from '../../base/maps.ts';
 import { canFail, type RepairKind } from '../../protocol/faults.ts';
 import { newHarms } from '../../report/step-description.ts';
-import { counted } from '../../report/text-layout.ts';
 import { modelFor, type Settings } from '../../traces/files/link.ts';
 import { begin, selectedNode, selectStep, take, tipOf } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
-import { repeatBranches } from './new-version.ts';
+import { cutNotices, followBranches, writtenBranches } from './branches.ts';
 import { inOtherModel, playOf, type Play } from './play.ts';
 
 /** A way to make a model larger. */
@@ -63,11 +62,12 @@ export function withFurtherMove(
   const isMeant = ({ action }: Enabled) => fullLabelOf(action) === fullLabelOf(move.action);
   const settings = candidates.find((one) => movesIn(one, selectedNode(session)).some(isMeant))!;
   const start = begin(replicaOf(settings, selectedNode(session)).stepper, session.nodes[0]?.choice);
-  const { notices: _, cutCount, ...play } = repeatBranches(playOf(settings, start), session);
+  const repeated = followBranches(start, writtenBranches(session), selectedNode(session).depth);
+  const play = playOf(settings, repeated.session);
   const here = selectedNode(play.session);
   const notices = [
     ...changeNotices(selectedNode(session), here, move.action),
-    ...(cutCount > 0 ? [`${counted(cutCount, 'branch is', 'branches are')} cut short.`] : []),
+    ...cutNotices(repeated.cutCount),
   ];
   return { play, choice: here.enabled.findIndex(isMeant), notice: notices.join(' ') };
 }

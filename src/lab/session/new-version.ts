@@ -1,21 +1,13 @@
 import type { Protocol } from '../../protocol/protocol.ts';
 import { actionSentence } from '../../report/step-words.ts';
-import { fullLabelOf, type Action } from '../../engine/system/action.ts';
+import type { Action } from '../../engine/system/action.ts';
 import type { Settings } from '../../traces/files/link.ts';
 import type { Step, Effects } from '../../traces/simulation/step.ts';
 import { closedArrows, guardSurroundings } from './charts.ts';
 import { linkToRun, openLink } from '../../traces/files/trace-link.ts';
-import {
-  branchOf,
-  isSameState,
-  select,
-  selectedNode,
-  selectStep,
-  tipsOf,
-  withCycle,
-  type Run,
-} from '../../traces/simulation/run.ts';
-import { follow, type Followed } from '../../traces/simulation/script.ts';
+import { selectedNode, tipOf, type Run } from '../../traces/simulation/run.ts';
+import type { Followed } from '../../traces/simulation/script.ts';
+import { cutNotices, followBranches, writtenBranches } from './branches.ts';
 import { playOf, type Play } from './play.ts';
 
 /** A session in a new version of its protocol. */
@@ -35,44 +27,19 @@ export function inNewVersion(
 ): Repeated {
   const start = linkToRun(settings, { ...before, tip: 0, selected: 0 });
   const opened = openLink(protocol, start);
-  const { cutCount: _, ...repeated } = repeatBranches(
-    playOf(opened.settings, opened.session),
-    before,
+  const { session, current, cutCount } = followBranches(
+    opened.session,
+    writtenBranches(before),
+    selectedNode(before).depth,
   );
-  const problems = opened.problems.map(({ problem }) => problem);
-  return { ...repeated, notices: [...problems, ...repeated.notices] };
-}
-
-/** Repeats all branches of a run from the initial state of another model, with their names and the selected step. Counts those that end early. */
-export function repeatBranches(start: Play, before: Run): Repeated & { readonly cutCount: number } {
-  let { session } = start;
-  let cutCount = 0;
-  const names = new Map<number, string>();
-  const deleted = new Set<number>();
-  let current = 0;
-  let notices: readonly string[] = [];
-  for (const tip of tipsOf(before)) {
-    const labels = tip.path.flatMap(({ taken }) => (taken ? fullLabelOf(taken.action) : []));
-    const followed = follow(select(session, 0), { steps: labels });
-    session = followed.session;
-    const end = session.selected;
-    const next = tip.path[followed.steps + 1]?.taken;
-    if (tip.id === before.tip) {
-      current = end;
-      notices = next === undefined ? [] : [stopText(next, followed, labels.length)];
-    }
-    if (next !== undefined) {
-      if (!before.deleted.has(tip.id)) cutCount += 1;
-      continue;
-    }
-    session = withOldCycle(session, before, tip.id);
-    const name = before.names.get(tip.id);
-    if (name !== undefined) names.set(end, name);
-    if (before.deleted.has(tip.id)) deleted.add(end);
-  }
-  const there = select({ ...session, names, deleted }, current);
-  const depth = Math.min(selectedNode(before).depth, selectedNode(there).depth);
-  return { ...playOf(start.settings, selectStep(there, depth)), notices, cutCount };
+  const { path, depth } = tipOf(before);
+  const next = path[current.steps + 1]?.taken;
+  const notices = [
+    ...opened.problems.map(({ problem }) => problem),
+    ...(next === undefined ? [] : [stopText(next, current, depth)]),
+    ...cutNotices(cutCount),
+  ];
+  return { ...playOf(opened.settings, session), notices };
 }
 
 /** Says where and why a branch could not be continued. */
@@ -112,14 +79,4 @@ function triggerOf(action: Action): string | undefined {
     default:
       return undefined;
   }
-}
-
-/** Marks the current branch as a cycle, if it still is one. */
-function withOldCycle(session: Run, before: Run, tip: number): Run {
-  const cycle = before.cycles.get(tip);
-  const branch = branchOf(session);
-  const start = branch[cycle?.start ?? -1];
-  const end = branch.at(-1);
-  if (cycle === undefined || start === undefined || end === undefined) return session;
-  return isSameState(start, end) ? withCycle(session, cycle) : session;
 }

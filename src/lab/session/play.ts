@@ -1,16 +1,9 @@
 import { runTimingOf, withRunTiming } from '../../engine/system/time/clock-probe.ts';
 import { budgetsOf, modelFor, type BudgetName, type Settings } from '../../traces/files/link.ts';
-import {
-  begin,
-  branchOf,
-  selectedNode,
-  selectStep,
-  type Run,
-} from '../../traces/simulation/run.ts';
-import { follow } from '../../traces/simulation/script.ts';
+import { begin, selectedNode, type Run } from '../../traces/simulation/run.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
-import { fullLabelOf } from '../../engine/system/action.ts';
 import type { Model } from '../../protocol/model.ts';
+import { cutNotices, followBranches, writtenBranches } from './branches.ts';
 
 /** A model with the run that the reader plays. */
 export interface Play {
@@ -25,9 +18,9 @@ export function playOf(settings: Settings, session: Run): Play {
 }
 
 /**
- * Prepares another model of the protocol without showing it.
+ * Prepares another model of the protocol without showing it, and repeats all branches there.
  *
- * @returns The model, and a notice if some steps are not possible in it.
+ * @returns The model, and notices if some steps are not possible in it.
  * @throws FaultlineError `FL1xx` for an invalid choice.
  */
 export function inOtherModel(
@@ -36,19 +29,22 @@ export function inOtherModel(
   keepSteps = true,
 ): { readonly play: Play; readonly left: readonly string[] } {
   const settings = { ...own, ...changes };
-  const branch = branchOf(before);
-  const keepsStretches = keepSteps && branch.some(({ choice }) => choice < 0);
+  const keepsStretches = keepSteps && before.nodes.some(({ choice }) => choice < 0);
   const timing = keepsStretches ? runTimingOf(selectedNode(before).model) : {};
   const stepper = new ModelStepper(withRunTiming(modelFor(model.protocol, settings), timing));
-  const labels = keepSteps
-    ? branch.flatMap(({ taken }) => (taken ? fullLabelOf(taken.action) : []))
-    : [];
-  const { session, steps } = follow(begin(stepper, branch[0]?.choice), { steps: labels });
-  const isWhole = steps === labels.length;
-  const left = `Only ${steps} of the ${labels.length} steps are possible in this model.`;
-  // Keep the selected step.
-  const play = playOf(settings, selectStep(session, selectedNode(before).depth));
-  return { play, left: isWhole ? [] : [left] };
+  const branches = keepSteps ? writtenBranches(before) : [];
+  const start = begin(stepper, before.nodes[0]?.choice);
+  const { session, current, cutCount } = followBranches(
+    start,
+    branches,
+    selectedNode(before).depth,
+  );
+  const count = branches.find(({ isCurrent }) => isCurrent)?.steps.length ?? 0;
+  const left =
+    current.steps < count
+      ? [`Only ${current.steps} of the ${count} steps are possible in this model.`]
+      : [];
+  return { play: playOf(settings, session), left: [...left, ...cutNotices(cutCount)] };
 }
 
 /** A failure that the reader has chosen in the picture. */

@@ -38,8 +38,8 @@ export interface Offer {
 const offers = new WeakMap<readonly string[], Offer>();
 
 /** Shows a notice with an undo button. */
-export function tellUndoable(notice: string, undo: () => void): void {
-  const told = [notice];
+export function tellUndoable(notice: string | readonly string[], undo: () => void): void {
+  const told = [notice].flat();
   offers.set(told, { word: 'Undo', take: undo });
   notices.value = told;
 }
