@@ -201,9 +201,10 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
       page.getByRole('link', { name: 'Save progress' }).click(),
     ]);
     const saved: unknown = JSON.parse(readFileSync(await download.path(), 'utf8'));
-    expect(saved).toEqual({ format: 'faultline-progress', done: ['interleaving'] });
+    expect(saved).toMatchObject({ format: 'faultline-progress', done: ['interleaving'] });
     const again = await opened(catalog);
     expect(await again.locator('.cards a', { hasText: '✓ done' }).count()).toBe(1);
+    again.once('dialog', (dialog) => void dialog.accept());
     await again.getByRole('button', { name: 'Reset progress' }).click();
     await again.locator('.cards a', { hasText: '✓ done' }).waitFor({ state: 'detached' });
     const load = (text: string) =>
@@ -216,7 +217,7 @@ describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
     await again.locator('.notices', { hasText: 'This is not a progress file' }).waitFor();
     await load(readFileSync(await download.path(), 'utf8'));
     await again
-      .locator('.notices', { hasText: `Loaded: 1 of ${everyLesson.length} done.` })
+      .locator('.notices', { hasText: `Loaded: 1 of ${everyLesson.length} done` })
       .waitFor();
     const later = await opened(catalog);
     expect(await later.locator('.cards a', { hasText: '✓ done' }).count()).toBe(1);

@@ -31,10 +31,10 @@ import {
   type LessonLink,
 } from '../session/lessons.ts';
 import { shortNames } from '../session/wording.ts';
-import { recordWork } from '../state/homework.ts';
 import { currentPlace, lessonPlace, movesHere, open, type LessonPlace } from '../state/lab.ts';
 import { hidden, isFigure, isGuided, isInView, isSimple, showOnly } from '../state/layout.ts';
-import { doneLessons, notices, rememberLessons, sitePath, specs } from '../state/page.ts';
+import { notices, sitePath, specs } from '../state/page.ts';
+import { doneLessons, recordWork, rememberLessons } from '../state/progress.ts';
 import { releaseOwnSteps } from './discarded-runs.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';

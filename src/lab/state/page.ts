@@ -70,40 +70,25 @@ export function storedValue(name: string): string | undefined {
   }
 }
 
-/** Whether the browser has refused to store something. The data is then lost when the page closes. */
-export const isStorageBlocked = signal(false);
-
-/** Stores a value in this browser, if possible. */
-export function storeValue(name: string, value: string): void {
+/** The names of the stored values that start with a text. */
+export function storedNames(start: string): readonly string[] {
   try {
-    localStorage.setItem(prefix + name, value);
+    const keys = Object.keys(localStorage).filter((key) => key.startsWith(prefix + start));
+    return keys.map((key) => key.slice(prefix.length));
   } catch {
-    isStorageBlocked.value = true;
+    return [];
   }
 }
 
-const done = signal(keptLessons());
-
-/** The lessons completed in this browser. */
-export function doneLessons(): readonly string[] {
-  return done.value;
-}
-
-/** Marks lessons as completed. */
-export function rememberLessons(ids: readonly string[]): void {
-  // Another tab may have completed more lessons.
-  done.value = [...new Set([...keptLessons(), ...done.value, ...ids])];
-  storeValue('done', done.value.join(' '));
-}
-
-/** Resets the progress. */
-export function forgetLessons(): void {
-  done.value = [];
-  storeValue('done', '');
-}
-
-function keptLessons(): readonly string[] {
-  return (storedValue('done') ?? '').split(' ').filter((id) => id !== '');
+/** Stores a value in this browser or, without one, removes it. Returns false if storage is full or blocked. */
+export function storeValue(name: string, value: string | undefined): boolean {
+  try {
+    if (value === undefined) localStorage.removeItem(prefix + name);
+    else localStorage.setItem(prefix + name, value);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Applies the stored color scheme. Without one, the page follows the system. */
@@ -112,7 +97,7 @@ export function applyTheme(): void {
     const stored = localStorage.getItem(themeKey) ?? storedValue('theme');
     if (stored === 'light' || stored === 'dark') document.documentElement.dataset.theme = stored;
   } catch {
-    isStorageBlocked.value = true;
+    // Storage is blocked, so no scheme is stored.
   }
 }
 
@@ -123,7 +108,7 @@ export function switchTheme(): void {
   try {
     localStorage.setItem(themeKey, other === systemTheme() ? 'auto' : other);
   } catch {
-    isStorageBlocked.value = true;
+    // The choice then lasts until the page is closed.
   }
 }
 

@@ -1,15 +1,8 @@
 import { questions } from '../../traces/lessons/courses.ts';
 import { compareLessons, numberedTitle } from '../../traces/lessons/lesson.ts';
-import { forgetWork } from '../state/homework.ts';
-import {
-  doneLessons,
-  forgetLessons,
-  isStorageBlocked,
-  notices,
-  rememberLessons,
-  specs,
-} from '../state/page.ts';
-import { SaveAnswers } from './save-answers.tsx';
+import { specs } from '../state/page.ts';
+import { doneLessons } from '../state/progress.ts';
+import { ProgressFiles } from './progress.tsx';
 
 /** What a page needs to open trace files. */
 export interface FileProps {
@@ -52,7 +45,7 @@ export function Catalog({ openFile }: FileProps) {
             />
           </label>
         </p>
-        {lessons.length > 0 && <Progress lessons={lessons.map(({ id }) => id)} />}
+        {lessons.length > 0 && <ProgressFiles lessons={lessons.map(({ id }) => id)} />}
       </section>
     </>
   );
@@ -176,87 +169,4 @@ function Card({ id, title, about, link }: CardProps) {
       </a>
     </li>
   );
-}
-
-/** Saves, loads and resets the progress, which is stored only in this browser. */
-function Progress({ lessons }: { readonly lessons: readonly string[] }) {
-  const done = doneLessons().filter((id) => lessons.includes(id));
-  return (
-    <div class="progress">
-      <p class="buttons">
-        <span>
-          You have finished {done.length} of {lessons.length} lessons, stories and tasks.
-        </span>
-        {done.length > 0 && (
-          <>
-            <a
-              download="faultline-progress.json"
-              href={`data:application/json,${encodeURIComponent(lessonProgressText(done))}`}
-            >
-              Save progress
-            </a>
-            <button
-              type="button"
-              onClick={() => {
-                forgetLessons();
-                forgetWork();
-              }}
-            >
-              Reset progress
-            </button>
-          </>
-        )}
-        <label class="btn file">
-          Load saved progress
-          <input
-            type="file"
-            accept=".json"
-            onChange={({ currentTarget }) => {
-              void currentTarget.files?.[0]?.text().then((text) => load(text, lessons));
-            }}
-          />
-        </label>
-      </p>
-      <SaveAnswers />
-      {isStorageBlocked.value && (
-        <p class="forgetful">
-          This browser does not store data for this page. Save your progress as a file before you
-          close it.
-        </p>
-      )}
-    </div>
-  );
-}
-
-function load(text: string, lessons: readonly string[]): void {
-  const found = lessonsIn(text, lessons);
-  if (found !== undefined) rememberLessons(found);
-  notices.value =
-    found === undefined
-      ? ['This is not a progress file. Choose a file saved with “Save progress”.']
-      : [`Loaded: ${found.length} of ${lessons.length} done.`];
-}
-
-const format = 'faultline-progress';
-
-/** The completed lessons as a file. */
-export function lessonProgressText(done: readonly string[]): string {
-  return JSON.stringify({ format, done }, undefined, 2);
-}
-
-/**
- * Parses a progress file.
- *
- * @param lessons - The ids of all lessons.
- * @returns The completed lessons; undefined if it is not a progress file.
- */
-export function lessonsIn(text: string, lessons: readonly string[]): readonly string[] | undefined {
-  try {
-    const file = JSON.parse(text) as { readonly format?: unknown; readonly done?: unknown } | null;
-    const done: unknown = file?.done;
-    if (file?.format !== format || !Array.isArray(done)) return undefined;
-    return lessons.filter((id) => done.includes(id));
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,6 @@
 import { linkOfStep, teachersPage, type Course } from '../../traces/lessons/courses.ts';
-import { doneLessons, sitePath } from '../state/page.ts';
+import { sitePath } from '../state/page.ts';
+import { doneLessons } from '../state/progress.ts';
 import { Icon } from './header.tsx';
 
 interface CourseStepsProps {

@@ -7,7 +7,8 @@ import {
 } from '../../traces/lessons/courses.ts';
 import { coursePicture } from '../../report/pictures/course-pictures.ts';
 import { catalogLink } from '../../report/pictures/header.ts';
-import { alarm, announcement, doneLessons, labView, pageState, specs } from '../state/page.ts';
+import { alarm, announcement, labView, pageState, specs } from '../state/page.ts';
+import { doneLessons } from '../state/progress.ts';
 import { Catalog, type FileProps } from './catalog.tsx';
 import { CourseSteps } from './courses.tsx';
 import { Icon, SiteHeader } from './header.tsx';

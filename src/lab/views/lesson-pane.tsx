@@ -17,16 +17,15 @@ import {
   stageAnswer,
   stageNow,
 } from '../commands/lesson.ts';
-import { lessonWork } from '../state/homework.ts';
 import { currentPlace, lessonPlace, open, type LessonPlace, type OpenModel } from '../state/lab.ts';
 import { inSameView } from '../state/layout.ts';
-import { doneLessons } from '../state/page.ts';
+import { doneLessons, hasHomework } from '../state/progress.ts';
 import { CourseSteps } from './courses.tsx';
 import { Icon } from './header.tsx';
 import { ContinueButton } from './lesson-lead.tsx';
 import { choiceLabel, GlossaryText, hasFoot, isStageOver, StageOutcome } from './lesson-text.tsx';
 import { Pane } from './pane.tsx';
-import { SaveAnswers } from './save-answers.tsx';
+import { SaveAnswers, StorageWarning } from './progress.tsx';
 import { setsAt, setsText } from './sets-picture.tsx';
 import { HopelessNotice, TaskHelp } from './task-help.tsx';
 
@@ -110,12 +109,13 @@ function LessonEnd({ lesson }: { readonly lesson: Lesson }) {
           Or go on with: <a href={inSameView(other.link)}>{other.title}</a>
         </p>
       )}
-      {Object.keys(lessonWork.value).length > 0 && (
+      {hasHomework.value && (
         <details class="homework">
           <summary>Is this homework?</summary>
           <SaveAnswers />
         </details>
       )}
+      <StorageWarning />
     </>
   );
 }

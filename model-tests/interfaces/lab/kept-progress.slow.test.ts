@@ -1,0 +1,168 @@
+import { readFileSync } from 'node:fs';
+import type { Page } from 'playwright-core';
+import { describe, expect, it } from 'vitest';
+import { homeworkFromJson } from '../../../src/traces/lessons/read-homework.ts';
+import { hasBrowser } from '../../support/browser.ts';
+import {
+  catalog,
+  clean,
+  dropped,
+  fromMenu,
+  opened,
+  openedAnew,
+  shot,
+  useLessons,
+} from '../../support/lab-browser.ts';
+
+/** The last stage of a lesson, and a stage of another one. Both are questions. */
+const quorums = '#paxos?n=quorums-intersect.4';
+const orders = '#ping-pong?n=interleaving.2';
+
+const workKey = 'faultline-lab-work';
+
+/** A file in a format that earlier versions have written. */
+const sample = (name: string) =>
+  readFileSync(new URL(`../../saved-formats/lab/${name}.json`, import.meta.url), 'utf8');
+
+describe.skipIf(!hasBrowser)('a student’s progress', () => {
+  useLessons();
+
+  it('has the answers of all tabs, also in the same stage', async () => {
+    const list = await opened(catalog);
+    const [first, second, third] = [
+      await opened(quorums),
+      await opened(orders),
+      await opened(orders),
+    ];
+    await answer(first, 'Two');
+    await answer(second, '3');
+    await answer(third, '6');
+    await expect
+      .poll(() => answersIn(list))
+      .toEqual({ 'quorums-intersect.4': ['Two'], 'interleaving.2': ['3', '6'] });
+  });
+
+  it('is reset only after a question, and no other tab brings it back', async () => {
+    const lesson = await opened(quorums);
+    await answer(lesson, 'Two');
+    const list = await opened(catalog);
+    const reset = list.getByRole('button', { name: 'Reset progress' });
+    list.once('dialog', (dialog) => void dialog.dismiss());
+    await reset.click();
+    expect(await answersIn(list)).toEqual({ 'quorums-intersect.4': ['Two'] });
+    list.once('dialog', (dialog) => void dialog.accept());
+    await reset.click();
+    await reset.waitFor({ state: 'detached' });
+    await answer(lesson, 'One');
+    expect(await answersIn(list)).toEqual({ 'quorums-intersect.4': ['One'] });
+  });
+
+  it('moves to another computer, and keeps the newer work there', async () => {
+    const home = await opened(quorums);
+    await answer(home, 'Two');
+    await home.locator('.go-on').click();
+    await fromMenu(home, 'All lessons');
+    const file = await saved(home, 'Save progress');
+    const school = await openedAnew(orders);
+    await answer(school, '6');
+    await fromMenu(school, 'All lessons');
+    await load(school, file, 'and your work in 1 lesson.');
+    expect(await answersIn(school)).toEqual({
+      'quorums-intersect.4': ['Two'],
+      'interleaving.2': ['6'],
+    });
+    expect(await school.locator('.cards a', { hasText: '✓ done' }).count()).toBe(1);
+  });
+
+  it('is read from the files of earlier versions', async () => {
+    const page = await opened(catalog);
+    await load(page, sample('progress'), 'Loaded: 1 of');
+    await load(page, sample('answers'), 'and your work in 1 lesson.');
+    expect(await page.locator('.cards a', { hasText: '✓ done' }).count()).toBe(1);
+    expect(await saved(page, 'Save answers')).toBe(sample('answers'));
+    await load(page, sample('answers').replace('"hints": 1', '"hints": 0'), 'was edited');
+  });
+
+  it('is read from the storage of earlier versions', async () => {
+    const page = await opened(catalog);
+    await page.evaluate(`Object.assign(localStorage, ${sample('storage')}), undefined`);
+    await page.reload();
+    expect(await saved(page, 'Save answers')).toBe(sample('answers'));
+    expect(await page.locator('.cards a', { hasText: '✓ done' }).count()).toBe(2);
+  });
+
+  it('is combined with another student’s only after a question', async () => {
+    const page = await opened(orders);
+    await answer(page, '6');
+    await fromMenu(page, 'All lessons');
+    await page.getByLabel('your name').fill('Bob');
+    const asked = page.waitForEvent('dialog').then(async (dialog) => {
+      await dialog.dismiss();
+      return dialog.message();
+    });
+    await dropped(page, '.progress input[type=file]', sample('answers'));
+    expect(await asked).toBe(
+      'This file has the answers of Ada L., and this browser has those of Bob. Combine them?',
+    );
+    const { lessons } = homeworkFromJson(await saved(page, 'Save answers'));
+    expect(Object.keys(lessons.interleaving ?? {})).toEqual(['2']);
+  });
+
+  it('warns while storage is full, and is stored later without erasing other tabs’ work', async () => {
+    const full = await openedAnew(quorums, { width: 390, height: 700 });
+    await full.evaluate(`globalThis.setItem = Storage.prototype.setItem;
+      void (Storage.prototype.setItem = () => { throw new DOMException('', 'QuotaExceededError'); })`);
+    await answer(full, 'Two');
+    await full.locator('.go-on').click();
+    await full.locator('.forgetful').waitFor();
+    await shot(full, 'storage-full');
+    const asked = full.waitForEvent('dialog');
+    await full.close({ runBeforeUnload: true });
+    await (await asked).dismiss();
+    await answer(await opened(orders), '6');
+    await full.evaluate('void (Storage.prototype.setItem = setItem)');
+    await full.reload();
+    expect(await answersIn(await opened(catalog))).toEqual({
+      'quorums-intersect.4': ['Two'],
+      'interleaving.2': ['6'],
+    });
+  });
+
+  it('keeps a copy of damaged answers before it replaces them', async () => {
+    const page = await openedAnew(catalog, { width: 390, height: 700 });
+    const damaged = '{"interleaving":{"2":{"attempts":1,';
+    await page.evaluate(`localStorage.setItem('${workKey}', '${damaged}')`);
+    await page.reload();
+    await page.locator('.forgetful', { hasText: 'damaged' }).waitFor();
+    await clean(page, '.progress');
+    await shot(page, 'storage-damaged');
+    await answer(await opened(quorums), 'Two');
+    expect(await answersIn(page)).toEqual({ 'quorums-intersect.4': ['Two'] });
+    expect(await page.evaluate('Object.values(localStorage)')).toContain(damaged);
+  });
+});
+
+async function answer(page: Page, choice: string): Promise<void> {
+  await page.locator('.choices button', { hasText: choice }).click();
+}
+
+async function saved(page: Page, link: string): Promise<string> {
+  const download = page.waitForEvent('download');
+  await page.getByRole('link', { name: link }).click();
+  return readFileSync(await (await download).path(), 'utf8');
+}
+
+async function load(page: Page, text: string, notice: string): Promise<void> {
+  await dropped(page, '.progress input[type=file]', text);
+  await page.locator('.notices', { hasText: notice }).waitFor();
+}
+
+/** The answers that the list of lessons saves for the teacher, by lesson and stage. */
+async function answersIn(page: Page): Promise<Readonly<Record<string, unknown>>> {
+  await page.getByLabel('your name').fill('Ada');
+  const { lessons } = homeworkFromJson(await saved(page, 'Save answers'));
+  const entries = Object.entries(lessons).flatMap(([id, stages]) =>
+    Object.entries(stages).map(([stage, { answers }]) => [`${id}.${stage}`, answers] as const),
+  );
+  return Object.fromEntries(entries);
+}
