@@ -154,7 +154,7 @@ function fileRequests(found: FoundSpec, files: Map<string, string>): Services['r
   const { file } = found;
   let drafts = 0;
   return new Map<string, (data: never) => unknown>([
-    ['own/read', () => ({ name: basename(file), text: textOf(file) })],
+    ['own/read', () => ({ name: basename(file), path: file, text: textOf(file) })],
     [
       'own/save',
       ({ text, before }: { readonly text: string; readonly before: string | undefined }) => {

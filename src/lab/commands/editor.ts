@@ -3,7 +3,8 @@ import { loadTexts, sourceIdOf, texts } from '../state/chart-files.ts';
 import type { CodeEditor, CreateEditor } from '../state/code-editor.ts';
 import { open, type OpenProtocol } from '../state/lab.ts';
 import { askServer, fileNews } from '../state/own-file.ts';
-import { announcement, notices, problemOf } from '../state/page.ts';
+import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
+import { claimDraft, storeDraft, type StoredDraft } from '../state/stored-drafts.ts';
 import { usualSearch } from '../state/worker-messages.ts';
 import { settingsFor } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
@@ -17,6 +18,8 @@ import { checkDraft, type DraftLimits, type DraftResult } from './draft.ts';
 
 /** The text of the file when it was last read or saved; undefined if the file doesn't exist. */
 let onDisk: string | undefined;
+/** The absolute path of the file. */
+let ownPath = '';
 
 /** The name of the file, without its folder. */
 export const ownFileName = signal('');
@@ -31,15 +34,18 @@ export const codeEditor = signal<CodeEditor | undefined>(undefined);
 /** Reads the user's file into a new editor, unless there is one already. */
 export async function openFile(createEditor: CreateEditor): Promise<void> {
   if (codeEditor.value !== undefined) return;
-  const { name, text } = await askServer('read', {});
+  const { name, path, text } = await askServer('read', {});
+  const draft = await claimDraft(path);
   // A second click may have been faster.
   if (codeEditor.peek() !== undefined) return;
   ownFileName.value = name;
+  ownPath = path;
   onDisk = text;
   codeEditor.value = createEditor(text ?? '', `Text of ${name}`, {
     changed,
     save: () => void saveFile(),
   });
+  if (draft !== undefined) restoreDraft(draft);
   addEventListener('beforeunload', (event) => {
     if (isUnsaved.value) event.preventDefault();
   });
@@ -53,6 +59,21 @@ export async function openFile(createEditor: CreateEditor): Promise<void> {
     queueMicrotask(playInPicture);
   });
   checkText();
+}
+
+/** Continues with a text that was not saved. It is an edit of the file's text, so Ctrl-Z also undoes it. */
+function restoreDraft({ text, before }: StoredDraft): void {
+  const now = onDisk;
+  if (text === withLineFeeds(now)) {
+    storeDraft(undefined);
+    return;
+  }
+  onDisk = before;
+  if (now !== before) otherVersion.value = { text: now };
+  codeEditor.value?.replace(text);
+  tellUndoable('Your unsaved changes were restored.', () =>
+    useVersion(otherVersion.value === undefined ? onDisk : otherVersion.value.text),
+  );
 }
 
 /** Highlights the lines of the transition that the selected step has taken, if they are in the saved text. */
@@ -83,8 +104,16 @@ function changed(): void {
   timer = setTimeout(checkText, restMs);
 }
 
+/** Compares the text with the file, and stores it in the browser while they differ. */
 function compare(): void {
-  isUnsaved.value = codeEditor.value?.text() !== withLineFeeds(onDisk);
+  const text = codeEditor.value?.text() ?? '';
+  isUnsaved.value = text !== withLineFeeds(onDisk);
+  const isStored = storeDraft(
+    isUnsaved.value ? { path: ownPath, text, before: onDisk } : undefined,
+  );
+  if (!isStored && isUnsaved.value) {
+    notices.value = ['This browser does not store your changes. Save them before you reload.'];
+  }
 }
 
 function withLineFeeds(text: string | undefined): string | undefined {

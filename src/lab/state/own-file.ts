@@ -18,7 +18,7 @@ interface FileRequests {
   /** The text is undefined if the file doesn't exist. */
   readonly read: {
     readonly ask: object;
-    readonly answer: { readonly name: string; readonly text?: string };
+    readonly answer: { readonly name: string; readonly path: string; readonly text?: string };
   };
   /** Saves a text, unless the file has changed since it was read. */
   readonly save: {

@@ -1,12 +1,20 @@
 import { computed } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
 import { editorModule, isEditorOpen } from '../state/code-editor.ts';
 import { open } from '../state/lab.ts';
+import { askServer } from '../state/own-file.ts';
 import { notices, problemOf } from '../state/page.ts';
 import { loadEditor } from '../state/spec-files.ts';
+import { claimDraft, hasStoredDrafts } from '../state/stored-drafts.ts';
 
 /** The button that opens and closes the editor, if the server can save the file of the protocol. */
 export function EditorButton() {
-  if (open.value?.entry.isWatched !== true) return null;
+  const isEditable = open.value?.entry.isWatched === true;
+  useEffect(() => {
+    // The draft stays stored, so a click on the button can try again.
+    if (isEditable) openStoredDraft().catch(() => {});
+  }, [isEditable]);
+  if (!isEditable) return null;
   return (
     <button
       type="button"
@@ -17,6 +25,13 @@ export function EditorButton() {
       Edit
     </button>
   );
+}
+
+/** Opens the editor if it had unsaved changes when the page was reloaded or closed. */
+async function openStoredDraft(): Promise<void> {
+  if (editorModule.value !== undefined || !hasStoredDrafts()) return;
+  const { path } = await askServer('read', {});
+  if ((await claimDraft(path)) !== undefined && !isEditorOpen.value) await toggleEditor();
 }
 
 /** A closed editor keeps its text. */
