@@ -45,6 +45,8 @@ describe.skipIf(!hasBrowser)('a draft in the editor', () => {
       '// first',
       '// second',
     ]);
+    await second.locator('.cm-content').press('Enter');
+    await second.locator('.notices').waitFor({ state: 'detached' });
     await first.close();
     const third = await opened(link);
     expect(await firstLineIn(third)).toBe('// first');

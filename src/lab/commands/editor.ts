@@ -61,6 +61,8 @@ export async function openFile(createEditor: CreateEditor): Promise<void> {
   checkText();
 }
 
+const restoredNotice = 'Your unsaved changes were restored.';
+
 /** Continues with a text that was not saved. It is an edit of the file's text, so Ctrl-Z also undoes it. */
 function restoreDraft({ text, before }: StoredDraft): void {
   const now = onDisk;
@@ -71,7 +73,7 @@ function restoreDraft({ text, before }: StoredDraft): void {
   onDisk = before;
   if (now !== before) otherVersion.value = { text: now };
   codeEditor.value?.replace(text);
-  tellUndoable('Your unsaved changes were restored.', () =>
+  tellUndoable(restoredNotice, () =>
     useVersion(otherVersion.value === undefined ? onDisk : otherVersion.value.text),
   );
 }
@@ -97,6 +99,8 @@ const restMs = 400;
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 function changed(): void {
+  // Its Undo would also discard what is typed now.
+  if (notices.value.includes(restoredNotice)) notices.value = [];
   compare();
   stopCheck();
   draftResult.value = { kind: 'checking' };
