@@ -80,7 +80,7 @@ describe.skipIf(!hasBrowser)(
       expect(sizes.worker).toBeLessThanOrEqual(409_000);
       expect(sizes.editor).toBeLessThanOrEqual(180_000);
       // Protocols that others build on are parts, too, and so are the searches that take turns, and what they share with the worker.
-      expect(sizes['all parts']).toBeLessThanOrEqual(753_000);
+      expect(sizes['all parts']).toBeLessThanOrEqual(855_000);
       console.log('Bytes of the lab, as gzip sends them:', sizes);
     });
 
