@@ -138,7 +138,7 @@ describe('moves beyond the model', () => {
     const first = played(opened(paxos, 'f=c2'), ['crash proposer1']);
     const second = played({ ...first, session: selectStep(first.session, 0) }, ['crash acceptor1']);
     expect(noticeOf(second, 'restart acceptor1*')).toBe(
-      'For this move, the model now has amnesias = 1. 1 branch is cut short.',
+      'For this move, the model now has amnesias = 1. 1 other branch is cut short.',
     );
     expect(noticeOf(played(opened(own), ['stimulus next*']), 'stimulus next*')).toBe('');
   });

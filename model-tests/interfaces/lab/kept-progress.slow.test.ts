@@ -29,11 +29,9 @@ describe.skipIf(!hasBrowser)('a student’s progress', () => {
 
   it('has the answers of all tabs, also in the same stage', async () => {
     const list = await opened(catalog);
-    const [first, second, third] = [
-      await opened(quorums),
-      await opened(orders),
-      await opened(orders),
-    ];
+    const first = await opened(quorums);
+    const second = await opened(orders);
+    const third = await opened(orders);
     await answer(first, 'Two');
     await answer(second, '3');
     await answer(third, '6');

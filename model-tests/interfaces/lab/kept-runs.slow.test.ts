@@ -44,6 +44,21 @@ describe.skipIf(!hasBrowser)('the branches of a run', () => {
     expect(await branchesIn(page)).toEqual(['branch 1: 3 steps', 'says no: 4 steps']);
   });
 
+  it('stay when Drop enlarges the model', async () => {
+    const page = await withBranches();
+    await page.locator('#network [data-messages]').first().hover();
+    await page.locator('.envelope-actions [data-allows]', { hasText: 'Drop' }).click();
+    expect(await branchesIn(page)).toEqual(['branch 1: 3 steps', 'says no: 4 steps']);
+  });
+
+  it('stay when a rule is removed', async () => {
+    const page = await withBranches();
+    const link = await linkOf(page);
+    await page.locator('#mutation').selectOption({ index: 1 });
+    expect(await linkOf(page)).not.toBe(link);
+    await expectBranches(page);
+  });
+
   it('stay in another size', async () => {
     const page = await withBranches();
     await page.getByLabel('Size').selectOption('small');
@@ -72,6 +87,21 @@ describe.skipIf(!hasBrowser)('the branches of a run', () => {
       await expectBranches(page);
     },
   );
+
+  it('return after a smaller size has cut them short', async () => {
+    const page = await opened('#two-phase-commit/medium');
+    await doIt(page, 'stimulus begin at coordinator');
+    await doIt(page, 'deliver prepare coordinator → participant3');
+    await page.keyboard.press('z');
+    await doIt(page, 'deliver prepare coordinator → participant1');
+    await page.getByLabel('Size').selectOption('tiny');
+    expect(await page.locator('.notices p').allTextContents()).toEqual([
+      '1 other branch is cut short.',
+      'Steps of your run were discarded.',
+    ]);
+    await undo(page);
+    expect(await branchesIn(page)).toEqual(['branch 1: 2 steps', 'branch 2: 2 steps']);
+  });
 
   it('return after the back button, by Undo and by the forward button', async () => {
     const page = await withBranches();

@@ -65,9 +65,11 @@ export function withFurtherMove(
   const repeated = followBranches(start, writtenBranches(session), selectedNode(session).depth);
   const play = playOf(settings, repeated.session);
   const here = selectedNode(play.session);
+  // The move then starts a new branch, so the current branch becomes one of the others.
+  const isCurrentCut = repeated.current.steps < tipOf(session).depth;
   const notices = [
     ...changeNotices(selectedNode(session), here, move.action),
-    ...cutNotices(repeated.cutCount),
+    ...cutNotices(repeated.cutCount + Number(isCurrentCut)),
   ];
   return { play, choice: here.enabled.findIndex(isMeant), notice: notices.join(' ') };
 }
