@@ -280,7 +280,7 @@ describe('Any ledger', () => {
     await fc.assert(
       fc.property(scope, scope, (bounds, within) => {
         fc.pre(verdictOf([declared(bounds), noRun(within)]) !== 'unknown');
-        const limitsOf = ({ grid = {}, ...others }: Scope) => Object.keys({ ...grid, ...others });
+        const limitsOf = ({ grid, ...others }: Scope) => Object.keys({ ...grid, ...others });
         expect(limitsOf(bounds)).toEqual(expect.arrayContaining(limitsOf(within)));
       }),
       { numRuns: 100 },

@@ -7,7 +7,7 @@ import {
   type Stop,
 } from '../../base/jobs.ts';
 import { betweenSlices, type SliceOptions } from '../../searches/slices.ts';
-import type { PropertyResult, SearchResult, Verdict } from '../../engine/verdict/verdict.ts';
+import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../../base/errors.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
