@@ -3,7 +3,8 @@ import type { ExplainedCheck } from '../check/explain.ts';
 import { groupedBy } from '../base/maps.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 import { doubtText, type WordedDoubt } from '../report/text/doubts.ts';
-import { codes, joined, plain, type Part } from './markdown.ts';
+import { offeredVerdictText, optionsText } from '../report/text/offer-text.ts';
+import { checkCommandLine, code, codeBlock, codes, joined, plain, type Part } from './markdown.ts';
 
 /** A doubt, with the properties that it qualifies. Without any, it qualifies the whole check. */
 export interface PageDoubt extends WordedDoubt {
@@ -13,16 +14,43 @@ export interface PageDoubt extends WordedDoubt {
 /** A check as the pages keep it. */
 export interface PageCheck extends CheckJson {
   readonly doubts?: readonly PageDoubt[];
+  /** If the check has chosen its own bound: what it has covered, and why that is no proof. */
+  readonly offered?: { readonly text: string; readonly isRaised: boolean };
 }
 
 /** The doubts of the check of a size. */
 export type SizeDoubts = Pick<PageCheck, 'size' | 'doubts'>;
 
-/** Adds to each doubt of a check the properties that it qualifies. */
-export function withQualified(json: CheckJson, { doubts }: ExplainedCheck): PageCheck {
-  return json.doubts === undefined
-    ? json
-    : { ...json, doubts: qualifiedDoubts(json.doubts, doubts) };
+/** Adds what qualifies the verdict of a check: the properties of each doubt, and the bound that the check has chosen. */
+export function withQualified(json: CheckJson, explained: ExplainedCheck): PageCheck {
+  const { doubts, offer } = explained;
+  return {
+    ...json,
+    ...(json.doubts && { doubts: qualifiedDoubts(json.doubts, doubts) }),
+    ...(offer && {
+      offered: { text: offeredVerdictText(explained, offer), isRaised: offer.isRaised === true },
+    }),
+  };
+}
+
+/** For each check that has chosen its own bound: what it has covered, and how to accept that bound. */
+export function offerParts(checks: readonly PageCheck[]): readonly Part[] {
+  return checks.map((check) => {
+    const { size, offered, acceptLine, acceptWith } = check;
+    if (offered === undefined || acceptLine === undefined || acceptWith === undefined)
+      return undefined;
+    const subject = size === null ? 'The check' : `The size ${code(size)}`;
+    const which = offered.isRaised
+      ? 'a higher bound, within which each goal is reached'
+      : 'this bound';
+    return joined(
+      `**${subject} does not pass.** ${plain(offered.text)}`,
+      `A bug may lie beyond. To accept ${which}, put this line into the protocol, in place of any field of the same name:`,
+      codeBlock('ts', [acceptLine]),
+      'Or pass the same as options:',
+      codeBlock('sh', [`${checkCommandLine(check)} ${optionsText(acceptWith)}`]),
+    );
+  });
 }
 
 /** Adds to each worded doubt the properties that its records name. */

@@ -43,7 +43,7 @@ export interface Guarantee extends Stated, Checked {
 
 /**
  * A property that is `broken` (a check or the spec says so), `untested` (it holds, but might hold with a bug, too),
- * `undecided` (its checks were cut off) or `unchecked`.
+ * `undecided` (its checks were cut off, or chose their own bounds) or `unchecked`.
  */
 export interface NoGuarantee extends Stated {
   readonly kind: 'broken' | 'untested' | 'undecided' | 'unchecked';

@@ -1,4 +1,4 @@
-import { createMachine } from 'xstate';
+import { assign, createMachine } from 'xstate';
 import { expect, it } from 'vitest';
 import { integer } from '../protocol/parameters.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
@@ -44,6 +44,42 @@ it('explains first, promises nothing that a size breaks, and reports on another 
   expect(page).not.toContain('The switch.');
   expect(report).toContain('## What is modeled\n\nThe switch.\n\n## What was checked');
   expect(report).toContain('](chart-lamp.svg)');
+});
+
+it('guarantees nothing within a bound that the check has chosen, and shows how to accept it', async () => {
+  const queue = createMachine({
+    types: { context: {} as { jobs: readonly number[] } },
+    context: { jobs: [] },
+    on: { add: { actions: assign(({ context }) => ({ jobs: [...context.jobs, 1] })) } },
+  });
+  const pagesWith = async (bounds: { readonly budgets?: { queue: { add: number } } }) => {
+    const jobs = defineProtocol({
+      id: 'jobs',
+      roles: () => ({ queue: role(queue, { stimuli: ['add'] }) }),
+      properties: ({ invariant }) => ({
+        fine: invariant('no job is 0', (view) => !view.process('queue').context.jobs.includes(0)),
+        idle: invariant('no job waits', (view) => view.process('queue').context.jobs.length === 0),
+      }),
+      expectations: { idle: 'violated' },
+      ...bounds,
+    });
+    const limits = { spec: 'jobs.ts', statesMax: 200, mutationStatesMax: 200 };
+    const found = inOrder(jobs, await study(jobs, { ...limits, search: 'auto' }));
+    const files = await documentation({ protocol: jobs, study: found, prose: 'Jobs wait.' });
+    return [files.get('jobs.md')!, files.get('jobs/report.md')!] as const;
+  };
+  const [page, report] = await pagesWith({});
+  const add = Number(/^budgets: \{ queue: \{ add: (\d+) \} \},$/m.exec(page)?.[1]);
+  expect(page).toContain('verify no guarantee');
+  expect(report).toContain('| `defaults` | unknown |');
+  for (const text of [page, report]) {
+    expect(text).toContain('**The check does not pass.** Unknown: a complete search found no');
+    expect(text).toContain(`npx faultline check jobs.ts --budget queue.add=${add}\n`);
+  }
+  for (const text of await pagesWith({ budgets: { queue: { add } } })) {
+    expect(text).not.toContain('does not pass');
+    expect(text).toContain('- Not tried: dropped messages, duplicated messages, crashes');
+  }
 });
 
 it("sorts an author's sections by their figures, and takes the automata from the model that they name", async () => {
@@ -123,7 +159,7 @@ it('begins with the automata and a run that goes well, in the words of the looks
     ].join('\n\n'),
   );
   expect(files.get('hall.md')).toContain(
-    '**With 2 lamps**:\n\n- Messages arrive in any order; none is lost or duplicated.\n- No process crashes.\n- Checked: `main`, `fine`.',
+    '**With 2 lamps**:\n\n- Messages arrive in any order; none is lost or duplicated.\n- No process crashes.\n- Not tried: dropped messages, duplicated messages, crashes, losses of durable data, pauses, partitions.\n- Checked: `main`, `fine`.',
   );
   expect(files.get('hall/good-run.svg')).toContain('>800 lumens<');
   expect(files.get('hall/good-run.svg')).not.toContain('watts');

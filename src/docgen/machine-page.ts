@@ -201,6 +201,9 @@ function findingsSection(check: NonNullable<MachinePage['check']>): Part {
   return joined(
     '## What a check found',
     `${machineSummary(check.machine, check.distinctStates)}.${isWhole ? '' : ` ${visited}, and there are more.`}`,
+    check.verdict === 'no violation found'
+      ? 'No violation was found. That is no proof, because the check has tried only some runs or values.'
+      : undefined,
     table(['what', 'state', 'details', 'shortest path'], shown.map(findingRow)),
     doubtList(doubtTexts([check])),
     codeBlock('sh', [checkCommandLine(check)]),

@@ -6,6 +6,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson, CheckJsonProperty } from '../report/formats/check-json.ts';
 import { repeatsText } from '../report/text/covering-text.ts';
 import { boundText } from '../report/text/growth-text.ts';
+import { untriedText } from '../report/text/limits-text.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
 import { countsZones, provedText, zoneTexts } from '../report/text/zones-text.ts';
 import { failureTexts, networkText } from '../report/text/model-text.ts';
@@ -33,8 +34,8 @@ import {
 import { dividedProse, introductionPage } from './introduction.ts';
 import { pageMark } from './output.ts';
 import type { ShownFailure } from './readme-figures.ts';
-import { knownCatchingSizes, knownSizes } from './recorded.ts';
-import { doubtList, doubtTexts } from './doubts.ts';
+import { knownCatchingSizes, knownSizes, unrecordedSizes } from './recorded.ts';
+import { doubtList, doubtTexts, offerParts } from './doubts.ts';
 import { monitorsSection, rolesSection, statesSection } from './roles.ts';
 import { propertiesTable, sizesTable } from './sections.ts';
 import { allItems, type Study } from './study.ts';
@@ -117,6 +118,7 @@ function sizesSection(protocol: Protocol, study: Study): Part {
       'Each row is one command:',
     ].join(' '),
     codeBlock('sh', sizes.map(checkCommandLine)),
+    ...offerParts(unrecordedSizes(study)),
     notAsked(protocol, sizes, leftOut),
     recordedSection(study),
     assumptions(protocol, sizes),
@@ -189,12 +191,13 @@ function notAsked(
   );
 }
 
-/** Describes the network, failures and time, each with the sizes that it applies to. */
+/** Describes the network, failures, time and untried faults, each with the sizes that it applies to. */
 function assumptions(protocol: Protocol, sizes: readonly CheckJson[]): Part {
   const found = new Map<string, string[]>();
-  for (const { size } of sizes) {
+  for (const { size, verdict } of sizes) {
     const model = modelOf(protocol, size === null ? {} : { size });
-    for (const line of [networkText(model.network), ...failureTexts(model)]) {
+    const untried = untriedText({ model, verdict }) || [];
+    for (const line of [networkText(model.network), ...failureTexts(model)].concat(untried)) {
       found.set(line, [...(found.get(line) ?? []), size ?? 'defaults']);
     }
   }

@@ -4,15 +4,16 @@ import { allFaultKinds } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import { mostOf } from '../protocol/premises.ts';
 import type { Protocol } from '../protocol/protocol.ts';
+import { untriedText } from '../report/text/limits-text.ts';
 import { failureTexts, networkText } from '../report/text/model-text.ts';
 import { scopeText } from '../report/text/scope-text.ts';
 import { counted } from '../report/text-layout.ts';
 import { inWords } from './conditions.ts';
-import { doubtList, doubtTexts } from './doubts.ts';
+import { doubtList, doubtTexts, offerParts } from './doubts.ts';
 import { standingsOf, type Guarantee, type NoGuarantee } from './guarantees.ts';
 import { code, codes, folded, joined, plain, sentence, table, type Part } from './markdown.ts';
 import type { ShownFailure } from './readme-figures.ts';
-import { knownSizes } from './recorded.ts';
+import { knownSizes, unrecordedSizes } from './recorded.ts';
 import type { Study } from './study.ts';
 
 /** What a page says about the properties of a protocol, as Markdown. */
@@ -72,6 +73,7 @@ export function promiseParts(
           untested,
         ),
       undecided && joined('The checks for this page could not decide these properties:', undecided),
+      ...offerParts(unrecordedSizes(study)),
       unchecked && folded('Not checked for this page', unchecked),
     ),
   };
@@ -119,11 +121,12 @@ function modelText(guarantees: readonly Guarantee[]): string {
     ...(result.isRecorded === true ? ['recorded'] : []),
   ];
   const set = settingsText(model);
+  const untried = untriedText({ model, verdict: 'holds' }) || [];
   const scopes = [...groupedBy(guarantees, scopeOf)].map(([scope, some]) => {
     return `Checked${scope === '' ? '' : ` ${scope}`}: ${codes(some.map(({ name }) => name))}.`;
   });
   const lines = [
-    ...[networkText(model.network), ...failureTexts(model)].map(plain),
+    ...[networkText(model.network), ...failureTexts(model)].concat(untried).map(plain),
     ...(set === '' ? [] : [`Parameters: ${set}.`]),
     ...scopes,
   ];

@@ -91,7 +91,7 @@ export function knownSizes({ sizes, recorded }: OwnAndRecorded): readonly KnownS
     const { size, ending, searches } = own;
     const verdicts = recorded?.verdicts?.[size ?? ''];
     const counts = recorded?.sizes[size ?? ''];
-    const isFinished = ending === 'complete' && searches === undefined;
+    const isFinished = ending === 'complete' && searches === undefined && own.offered === undefined;
     if (isFinished || verdicts === undefined || counts === undefined) return own;
     if (contradicts(own, verdicts)) return own;
     const { doubts = [] } = verdicts;
@@ -103,6 +103,12 @@ export function knownSizes({ sizes, recorded }: OwnAndRecorded): readonly KnownS
       isRecorded: true,
     };
   });
+}
+
+/** The page's own checks that no recorded result replaces. */
+export function unrecordedSizes(study: OwnAndRecorded): readonly PageCheck[] {
+  const known = knownSizes(study);
+  return study.sizes.filter((own) => known.includes(own));
 }
 
 /** Whether a check has found a violation that the record of its size lacks. */

@@ -19,7 +19,7 @@ export interface SizeResult
   readonly cpuSeconds?: number | undefined;
 }
 
-type Outcome = Pick<CheckJsonProperty, 'name' | 'verdict' | 'expected' | 'steps'>;
+type Outcome = Pick<CheckJsonProperty, 'name' | 'verdict' | 'expected' | 'steps' | 'scope'>;
 
 /** What the tables say about the sizes that catch the mutations. */
 export interface MutationResults {
@@ -143,7 +143,7 @@ function verdictCell({ verdict, ending, properties = [] }: SizeResult): string {
   if (ending !== 'complete')
     return verdict === 'unknown' ? 'unknown: cut off' : `${verdict}, cut off`;
   const isBroken = properties.some((property) => property.verdict === 'violated');
-  return verdict !== 'violated' && isBroken ? 'as expected' : verdict;
+  return verdict.startsWith('holds') && isBroken ? 'as expected' : verdict;
 }
 
 function secondsText(seconds: number | undefined): string {
@@ -208,7 +208,8 @@ function verdictsOn(name: string, sizes: readonly SizeResult[]): string {
     .join('<br />');
 }
 
-function propertyVerdict({ verdict, expected }: Outcome): string {
+function propertyVerdict({ verdict, expected, scope }: Outcome): string {
+  if (verdict === 'unknown' && scope !== undefined) return 'unknown: no violation in bounds';
   if (verdict !== 'violated') return verdict;
   return expected === 'violated' ? 'violated, as expected' : '**violated**';
 }

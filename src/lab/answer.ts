@@ -16,6 +16,9 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
 import { repeatsText } from '../report/text/covering-text.ts';
 import { wordDoubts } from '../report/text/doubts.ts';
+import { climbedText } from '../report/text/growth-text.ts';
+import { untriedIn } from '../report/text/limits-text.ts';
+import { scopeText, whyBoundedText } from '../report/text/scope-text.ts';
 import { neverText } from '../report/text/unexercised-text.ts';
 import { choicesOf, linkText, modelFor, type Settings } from '../traces/files/link.ts';
 import { traceFileOf } from '../traces/files/trace-file.ts';
@@ -30,6 +33,7 @@ import {
   harmClaim,
   harmHeadline,
   headlineOf,
+  isExhausted,
   isProven,
   mainProperty,
   unmodeledFailures,
@@ -38,6 +42,7 @@ import {
 } from './state/what-goes-wrong.ts';
 import type {
   CheckedModel,
+  ChosenBound,
   Headline,
   LabSearchOptions,
   AnswerLimits,
@@ -63,12 +68,12 @@ const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } 
  * Checks whether a protocol can go wrong. The searches start in the initial state, and run in this order:
  *
  * 1. The model with the failures that the reader has allowed.
- * 2. If that model is safe: one further pause, crash or partition, each alone. Pauses and partitions are assumed to end.
+ * 2. If that model has no violation: one further pause, crash or partition, each alone. Pauses and partitions are assumed to end.
  *    These searches go on until one violates the main property.
  * 3. If that model has too many states: each allowed failure once and alone. Then several searches take turns.
  * 4. If there is still no answer: all runs up to a bound, which rises as far as it can.
  *
- * The answer is "No" only if the searches are complete. Harm is reported before starvation, and an unexpected violation
+ * The answer is "No" only if the searches are complete, and none has chosen its own bound. Harm is reported before starvation, and an unexpected violation
  * before an expected one. The reported run is a shortest one, except that an endless run begins with a prepared situation
  * if it can.
  *
@@ -177,10 +182,10 @@ function firstLeftOut(searches: readonly Searched[]): Pick<Headline, 'leftOut'> 
   return leftOut === undefined ? {} : { leftOut };
 }
 
-/** Whether a model is safe, and small enough for a further failure. One that needed a reduction would then take minutes. */
+/** Whether a model has no violation, and is small enough for a further failure. One that needed a reduction would then take minutes. */
 function allowsFurther(whole: Searched & { readonly checked: CheckedModel }): boolean {
   const { isReduced = false, options } = whole.checked;
-  return isProven(whole) && !(isReduced && options.statesMax === plainStatesMax);
+  return isExhausted(whole) && !(isReduced && options.statesMax === plainStatesMax);
 }
 
 /** Says so if a model that was too large for the plain search holds, but further failures were not tried. */
@@ -314,7 +319,8 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
     const { name, kind, says, verdict: own, expected, trace } = property;
     const file = trace && traceFileOf(trace, { spec, property }, property.explanation);
     const fairBecause = trace?.cycle?.fairBecause ?? [];
-    return { name, kind, says, verdict: own, expected, trace: file, fairBecause };
+    const isCovered = own === 'unknown' && property.scope !== undefined;
+    return { name, kind, says, verdict: own, expected, isCovered, trace: file, fairBecause };
   });
   return {
     verdict,
@@ -331,22 +337,31 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
     doubts: wordDoubts(result),
     leftOut: leftOutBy(result),
     bound: result.bound,
+    chosen: chosenBoundOf(result),
+    untried: untriedIn(result.model),
     properties,
   };
 }
 
+function chosenBoundOf(result: ExplainedCheck): ChosenBound | undefined {
+  if (result.offer === undefined) return undefined;
+  const { scope, ...accept } = result.offer;
+  // A browser has no zones, and the text for `leftOut` gives that reason.
+  const isOnlyTime = scope.grid !== undefined && result.growth.length === 0;
+  return {
+    scope: scopeText(result, scope),
+    beyond: isOnlyTime ? '' : ` ${whyBoundedText(result, scope)}${climbedText(result)}`,
+    accept,
+  };
+}
+
 function leftOutBy(result: ExplainedCheck): CheckedModel['leftOut'] {
-  const { aging, bound, model, verdict, properties } = result;
-  if (
-    verdict === 'unknown' &&
-    !result.offer &&
-    model.time.timeouts === 'timed' &&
-    aging === undefined
-  )
-    return 'waits';
+  const { aging, bound, model, verdict, properties, offer } = result;
+  const isTimed = model.time.timeouts === 'timed';
+  if (verdict === 'unknown' && !offer && isTimed && aging === undefined) return 'waits';
   const missesTimes =
     model.time.horizon === undefined && properties.some(({ scope }) => scope?.grid);
   if (aging !== undefined || missesTimes) return 'times';
-  if (bound?.isChosen !== true && result.offer?.scope.budgets === undefined) return undefined;
-  return model.time.timeouts === 'timed' ? 'times' : 'counters';
+  if (bound?.isChosen !== true && offer?.scope.budgets === undefined) return undefined;
+  return isTimed ? 'times' : 'counters';
 }

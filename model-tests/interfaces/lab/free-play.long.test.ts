@@ -245,6 +245,48 @@ describe('the headline', () => {
     });
   });
 
+  it('says No for code that reads the clock only with the line that it offers', async () => {
+    const chart = createMachine({
+      types: { context: {} as { until: number } },
+      context: () => ({ until: Date.now() }),
+      on: {
+        renew: {
+          guard: ({ context }) => Date.now() >= context.until,
+          actions: assign({ until: () => Date.now() + 2000 }),
+        },
+      },
+    });
+    const answerWith = (horizon?: number) => {
+      const protocol = defineProtocol({
+        id: 'lease',
+        roles: () => ({ holder: role(chart, { stimuli: ['renew'] }) }),
+        time: { timeouts: 'timed', tick: 1000, ...(horizon && { horizon }) },
+        properties: ({ invariant }) => ({
+          set: invariant(
+            'the lease has an end',
+            (view) => 'until' in view.process('holder').context,
+          ),
+        }),
+      });
+      return findAnswer(protocol, settingsFor('lease', undefined), { statesMax: 100_000 });
+    };
+    expect(await answerWith()).toMatchObject({
+      word: 'Not known yet',
+      line: 'No violation at every second of the first 2 minutes, without failures.',
+      leftOut: 'times',
+      accept: {
+        line: "time: { timeouts: 'timed', tick: 1000, horizon: 128 },",
+        acceptWith: ['--horizon', '128'],
+      },
+    });
+    const { word, accept, line } = await answerWith(128);
+    expect([word, accept]).toEqual(['No', undefined]);
+    // The further searches have tried a pause, a crash and a partition.
+    expect(line).toMatch(
+      / Not tried: dropped messages, duplicated messages, (?!.*(crashes|pauses))/,
+    );
+  });
+
   it('limits a No to the bound of its check', async () => {
     expect(await growing(2, 3)).toMatchObject({
       word: 'No',

@@ -133,6 +133,7 @@ function checkedResult({ text }: Draft, checked: CheckedModel, canContinue: bool
   );
   if (broken.length === 0) {
     const says = unviolatedText(checked);
+    if (checked.chosen !== undefined) return { kind: 'open', says, canContinue: false };
     if (checked.ending !== 'complete') return { kind: 'open', says, canContinue };
     return checked.verdict === 'unknown'
       ? { kind: 'open', says: `${says} Some properties are undecided.`, canContinue: false }

@@ -103,6 +103,25 @@ describe('worstFound', () => {
 });
 
 describe('headlineOf', () => {
+  const accept = { line: 'eventsMax: 4,', acceptWith: ['--events-max', '4'] };
+  const chosen = { scope: 'in every run with up to 4 events', beyond: ' It grows.', accept };
+  const offering = { verdict: 'unknown', chosen } as const;
+
+  it('offers a bound that the check has chosen, instead of saying No', () => {
+    expect(headlineOf(searched({}, offering), [])).toMatchObject({
+      word: 'Not known yet',
+      line: 'No violation in every run with up to 4 events, with 2 servers and no failures. It grows.',
+      accept,
+    });
+    expect(headlineOf(searched({}), [searched({ pause: 1 }, offering)]).word).toBe('Not known yet');
+  });
+
+  it('names the faults that no search has tried', () => {
+    const crashing = searched({ crash: 1 }, { untried: ['restarts', 'pauses', 'partitions'] });
+    const pausing = searched({ pause: 1 }, { untried: ['crashes', 'partitions'] });
+    expect(headlineOf(crashing, [pausing]).line).toMatch(/ Not tried: restarts, partitions\.$/);
+  });
+
   it('says No after a complete search, and names its bounds', () => {
     const bounded = searched(
       { pause: 1 },

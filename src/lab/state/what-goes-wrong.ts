@@ -8,7 +8,12 @@ import { modelNotes } from '../../report/text/model-text.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import { capitalized, counted } from '../../report/text-layout.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import type { CheckedModel, CheckedProperty, Headline } from './worker-messages.ts';
+import {
+  notTriedText,
+  type CheckedModel,
+  type CheckedProperty,
+  type Headline,
+} from './worker-messages.ts';
 
 /** A model, and what a check of it has found. */
 export interface Searched {
@@ -17,7 +22,12 @@ export interface Searched {
     CheckedModel,
     'verdict' | 'ending' | 'distinct' | 'properties' | 'symbolic'
   > &
-    Partial<Pick<CheckedModel, 'doubts' | 'repeats' | 'isReduced' | 'leftOut' | 'bound'>>;
+    Partial<
+      Pick<
+        CheckedModel,
+        'doubts' | 'repeats' | 'isReduced' | 'leftOut' | 'bound' | 'chosen' | 'untried'
+      >
+    >;
 }
 
 /** The failures that are tried if a model is safe without them. */
@@ -86,6 +96,11 @@ export function isProven({ checked: { ending, verdict } }: Searched): boolean {
   return ending === 'complete' && (verdict === 'holds' || verdict === 'holds in bounds');
 }
 
+/** Whether a check is proven, or would be if the bound that it has chosen were declared. */
+export function isExhausted(searched: Searched): boolean {
+  return isProven(searched) || searched.checked.chosen !== undefined;
+}
+
 /** Whether a symbolic search has confirmed everything but some liveness properties. */
 function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: Searched): boolean {
   const open = properties.filter((property) => property.verdict === 'unknown');
@@ -97,7 +112,7 @@ function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: S
  * Answers whether a protocol can go wrong, and says where the searches have looked.
  *
  * @param whole - The search of the model itself.
- * @param others - If that one is proven, the searches with {@link furtherFailures}. Otherwise, those with fewer failures.
+ * @param others - If that one is exhausted, the searches with {@link furtherFailures}. Otherwise, those with fewer failures.
  */
 export function headlineOf(whole: Searched, others: readonly Searched[]): Headline {
   const searches = [whole, ...others];
@@ -114,8 +129,9 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
     const headline = harmHeadline(searched.model, property.name, steps, isEndless);
     const known = isKnown ? ' This is a known weakness of the protocol.' : '';
     const enough = `But ${oneFailureText(searched.model)} is enough.`;
-    const isFurther = isProven(whole) && worstFound([whole]) === undefined;
-    const before = isFurther ? `Not ${faultBudgetText(whole.model)}. ${enough} ` : '';
+    const isFurther = isExhausted(whole) && worstFound([whole]) === undefined;
+    const not = isProven(whole) ? 'Not' : 'No violation was found';
+    const before = isFurther ? `${not} ${faultBudgetText(whole.model)}. ${enough} ` : '';
     return {
       ...headline,
       details: [`${before}The run violates “${property.says}”.${known}`, ...details],
@@ -128,6 +144,13 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
     return unknown('The protocol has no property that says what must not happen.');
   }
   if (cut !== undefined) return unknown(`No violation in ${statesText(cut)}.`);
+  const bounded = searches.find(({ checked }) => checked.chosen !== undefined);
+  if (bounded?.checked.chosen !== undefined) {
+    const { scope, beyond, accept } = bounded.checked.chosen;
+    const line = `No violation ${scope}, ${settingText(bounded.model)}.${beyond}`;
+    // The model on the page needs no bound if only a further failure does.
+    return { ...unknown(line), ...(bounded === whole && { accept }) };
+  }
   if (claim === undefined || !(isProven(whole) || isSafe(whole))) {
     return unknown(`No violation in ${statesText(whole)}, but some properties are not confirmed.`);
   }
@@ -141,9 +164,21 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   const but = vacuous === undefined ? '' : ` ${vacuous.text.replace(/^The/, 'But the')}`;
   const repeats = whole.checked.repeats === undefined ? '' : ` ${whole.checked.repeats}`;
   const when = whole.checked.leftOut === 'times' ? ' at sampled times,' : '';
-  const line = `That holds${when} in ${statesText(whole)}.${repeats}${but}${prices.join('')}${open}${skipped}`;
+  const line = `That holds${when} in ${statesText(whole)}.${repeats}${but}${prices.join('')}${open}${notTriedText(untriedInAll(searches))}${skipped}`;
   const scope = whole.checked.bound && { scope: 'up to a bound' };
   return { word: 'No', ...scope, claim: `${capitalized(claim)}.`, line, details };
+}
+
+/** The kinds of faults that none of some searches has tried. */
+function untriedInAll(searches: readonly Searched[]): readonly string[] {
+  const lists = searches.map(({ checked: { untried = [] } }) => untried);
+  // A model without crashes names only those, but it has no restarts either.
+  const lacks = (untried: readonly string[], kind: string) =>
+    untried.includes(kind) || (kind === 'restarts' && untried.includes('crashes'));
+  const common = [...new Set(lists.flat())].filter((kind) =>
+    lists.every((one) => lacks(one, kind)),
+  );
+  return common.filter((kind) => kind !== 'restarts' || !common.includes('crashes'));
 }
 
 /** The headline for a run that violates a property: its harm, and what it takes. */
@@ -205,13 +240,13 @@ export function mainAmong(model: Model, names: readonly string[]): string | unde
 
 /** What a search has covered, and what it has found. */
 function searchText(searched: Searched): string {
-  const { properties, ending } = searched.checked;
+  const { properties, ending, chosen } = searched.checked;
   const namesOf = (verdict: CheckedProperty['verdict']) =>
     properties.flatMap((one) =>
       one.verdict === verdict && !showsWitness(one.kind) ? one.name : [],
     );
   const violated = namesOf('violated');
-  const open = ending === 'complete' ? namesOf('unknown') : [];
+  const open = ending === 'complete' && chosen === undefined ? namesOf('unknown') : [];
   const { model } = searched;
   const harms = new Set(
     violated.map(
@@ -226,7 +261,8 @@ function searchText(searched: Searched): string {
   const bounded = properties.some(({ verdict }) => verdict === 'holds in bounds');
   const within =
     searched.checked.leftOut === 'times' ? 'at sampled times, and within any' : 'within the';
-  const bounds = bounded ? ` Runs were followed only ${within} bounds of the model.` : '';
+  const declared = bounded ? ` Runs were followed only ${within} bounds of the model.` : '';
+  const bounds = chosen ? ` The search was complete only ${chosen.scope}.` : declared;
   return [
     `${capitalized(statesText(searched))}: ${found}.${undecided}${bounds}`,
     ...modelNotes({ ...model, ruledOut }),
@@ -238,17 +274,21 @@ function statesText({
   model,
   checked: { distinct, symbolic, ending, isReduced, bound },
 }: Searched): string {
+  // A complete search names its bound in `repeats`.
+  if (bound !== undefined && ending !== 'complete')
+    return `all runs ${model.protocol.constraint ? "within the model's bounds " : ''}${runsText(bound)}, ${settingText(model)}`;
+  const count = BigInt(symbolic?.states ?? distinct).toLocaleString('en');
+  if (isReduced === true) return `all states ${settingText(model)} (reduced to ${count})`;
+  return `${ending === 'complete' ? 'all' : 'the first'} ${count} states ${settingText(model)}`;
+}
+
+/** The numbers that bound a model: `with 3 servers and 1 crash`. */
+function settingText(model: Model): string {
   const counters: readonly string[] = allFaultKinds.map((kind) => faultKinds[kind].counter);
   const numbers = Object.entries(model.parameters).flatMap(([name, value]) =>
     isCount(name, value) && value > 0 && !counters.includes(name) ? amountText(name, value) : [],
   );
-  // A complete search names its bound in `repeats`.
-  if (bound !== undefined && ending !== 'complete')
-    return `all runs ${model.protocol.constraint ? "within the model's bounds " : ''}${runsText(bound)}, ${faultBudgetText(model, numbers)}`;
-  const count = BigInt(symbolic?.states ?? distinct).toLocaleString('en');
-  if (isReduced === true)
-    return `all states ${faultBudgetText(model, numbers)} (reduced to ${count})`;
-  return `${ending === 'complete' ? 'all' : 'the first'} ${count} states ${faultBudgetText(model, numbers)}`;
+  return faultBudgetText(model, numbers);
 }
 
 /** The failure of a model with {@link furtherFailures}, such as `one pause`. */

@@ -11,6 +11,7 @@ import type { StateGraph } from '../../traces/simulation/state-graph.ts';
 import type { Advice } from '../../traces/lessons/tutor.ts';
 import type { SearchOrder, Verdict } from '../../engine/verdict/verdict.ts';
 import type { RunChoices } from '../../traces/simulation/script.ts';
+import type { BoundOffer } from '../../check/offer.ts';
 import type { CheckResult } from '../../check/result.ts';
 
 /** The model that a request is about. */
@@ -63,6 +64,20 @@ export interface Headline {
   /** Whether a search with a higher limit could tell more. */
   readonly hasMore?: boolean;
   readonly leftOut?: LeftOut | undefined;
+  /** Present if the answer is not known only because the check has chosen its own bound. */
+  readonly accept?: Acceptance;
+}
+
+/** The line and the options that accept a bound. */
+export type Acceptance = Pick<BoundOffer, 'line' | 'acceptWith' | 'isRaised'>;
+
+/** A bound that a check has chosen, and within which it has found no violation. */
+export interface ChosenBound {
+  /** The runs that were checked completely, such as `with up to 3 × begin for each writer`. */
+  readonly scope: string;
+  /** What keeps growing, and how far random runs took it, in sentences after a space. Empty if only time was bounded. */
+  readonly beyond: string;
+  readonly accept: Acceptance;
 }
 
 /** The answer to a report of progress. A check waits for it, so the page can stop it and continue it later. */
@@ -83,6 +98,8 @@ export interface CheckedProperty {
   readonly says: string;
   readonly verdict: Verdict;
   readonly expected: 'holds' | 'violated';
+  /** Whether the verdict is `unknown` although a search within some bound was complete. */
+  readonly isCovered?: boolean;
   /** The counterexample or witness. */
   readonly trace: TraceFile | undefined;
   /** For an infinite counterexample, why fairness does not rule it out. */
@@ -105,6 +122,10 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   readonly leftOut?: LeftOut | undefined;
   /** The runs that were all checked, if there are longer ones. */
   readonly bound?: CheckResult['bound'];
+  /** Present if the verdict is `unknown` only because nobody has declared this bound. */
+  readonly chosen?: ChosenBound | undefined;
+  /** The kinds of faults that the model leaves out, such as `crashes`. */
+  readonly untried?: readonly string[];
   /** What qualifies the verdict. */
   readonly doubts: readonly WordedDoubt[];
   readonly verdict: Verdict;
@@ -234,8 +255,13 @@ type Judged = { readonly verdict: Verdict };
 export function verdictText({
   verdict,
   leftOut,
+  isCovered = false,
   properties = [],
-}: Judged & Pick<CheckedModel, 'leftOut'> & { properties?: readonly Judged[] }) {
+}: Judged &
+  Pick<CheckedModel, 'leftOut'> &
+  Pick<CheckedProperty, 'isCovered'> & { properties?: readonly Judged[] }) {
+  if (isCovered)
+    return `unknown: no violation ${leftOut === 'times' ? 'at sampled times' : 'in bounds'}`;
   const isBroken = properties.some((property) => property.verdict === 'violated');
   const but = isBroken && verdict !== 'violated' ? ', except for expected violations' : '';
   const isSampled = verdict === 'holds in bounds' && leftOut === 'times';
@@ -251,6 +277,17 @@ export const leftOutTexts = {
   waits: 'A browser goes tick by tick. To get through long waits, run',
   counters: 'A browser checks runs up to a bound. To try a proof for all runs, run',
 } satisfies Record<LeftOut, string>;
+
+/** Names some kinds of faults that a pass doesn't cover, after a space. Empty if there are none. */
+export function notTriedText(untried: readonly string[] = []): string {
+  return untried.length === 0 ? '' : ` Not tried: ${untried.join(', ')}.`;
+}
+
+/** The words before the line that accepts a bound. */
+export function acceptText({ isRaised }: Acceptance): string {
+  const which = isRaised ? 'a higher bound, within which each goal is reached' : 'this bound';
+  return `To accept ${which}, put this line into the protocol:`;
+}
 
 /**
  * The equivalent command, without the state limit of the browser.
@@ -299,10 +336,16 @@ export function unviolatedText({
   distinct,
   ending,
   leftOut,
-}: Pick<CheckedModel, 'distinct' | 'ending' | 'leftOut'>): string {
+  chosen,
+  untried,
+}: Pick<CheckedModel, 'distinct' | 'ending' | 'leftOut' | 'chosen' | 'untried'>): string {
   const states = `${distinct.toLocaleString('en')} ${distinct === 1 ? 'state' : 'states'}`;
   const more = leftOut ? ` ${leftOutTexts[leftOut]} “npx faultline check” on this file.` : '';
+  if (chosen !== undefined) {
+    const { scope, beyond, accept } = chosen;
+    return `No violation ${scope}.${beyond}${more} ${acceptText(accept)} ${accept.line}`;
+  }
   return ending === 'complete'
-    ? `No violation in ${states}.${more}`
+    ? `No violation in ${states}.${notTriedText(untried)}${more}`
     : `No violation in the first ${states}. The others are not checked yet.`;
 }

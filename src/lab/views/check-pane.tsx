@@ -11,11 +11,13 @@ import {
   commandFor,
   leftOutTexts,
   setSearchOptions,
+  notTriedText,
   verdictText,
   type CheckedModel,
   type CheckedProperty,
   type SearchCounters,
 } from '../state/worker-messages.ts';
+import { AcceptBound } from './headline.tsx';
 import { Pane } from './pane.tsx';
 import { PropertyText } from './properties-pane.tsx';
 
@@ -98,7 +100,9 @@ interface ResultProps {
 
 function Result({ checked, seconds, shown }: ResultProps) {
   const { verdict, distinct, generated, depth, ending, properties, never, doubts } = checked;
-  const { bytes, options, symbolic, leftOut } = checked;
+  const { bytes, options, symbolic, leftOut, chosen, untried = [] } = checked;
+  const { settings, entry, model } = shown;
+  const command = commandFor(settings, options, entry.path, model.protocol.parameters);
   return (
     <div data-verdict={verdict}>
       <p>
@@ -106,13 +110,21 @@ function Result({ checked, seconds, shown }: ResultProps) {
           {marksOf(verdict).sign} {verdictText(checked)}
         </strong>
       </p>
-      {checked.repeats !== undefined && <p>{checked.repeats}</p>}
+      {chosen === undefined ? (
+        checked.repeats !== undefined && <p>{checked.repeats}</p>
+      ) : (
+        <>
+          <p>
+            A complete search found no violation {chosen.scope}.{chosen.beyond} A bug may lie
+            beyond.
+          </p>
+          <AcceptBound accept={chosen.accept} command={command} />
+        </>
+      )}
+      {verdict !== 'violated' && untried.length > 0 && <p>{notTriedText(untried)}</p>}
       {leftOut && (
         <p class="warn">
-          {leftOutTexts[leftOut]}{' '}
-          <code>
-            {commandFor(shown.settings, options, shown.entry.path, shown.model.protocol.parameters)}
-          </code>
+          {leftOutTexts[leftOut]} <code>{command}</code>
         </p>
       )}
       {doubts.map(({ text }) => (
@@ -141,15 +153,7 @@ function Result({ checked, seconds, shown }: ResultProps) {
           )}{' '}
           {isInRange(shown) && (
             <>
-              The command line can check more:{' '}
-              <code>
-                {commandFor(
-                  shown.settings,
-                  options,
-                  shown.entry.path,
-                  shown.model.protocol.parameters,
-                )}
-              </code>
+              The command line can check more: <code>{command}</code>
             </>
           )}
           {foundBefore(shown)}
@@ -186,11 +190,11 @@ function Found({
   property,
   leftOut,
 }: { readonly property: CheckedProperty } & Pick<CheckedModel, 'leftOut'>) {
-  const { name, kind, says, verdict, expected, trace } = property;
+  const { name, kind, says, verdict, expected, trace, isCovered = false } = property;
   return (
     <li data-found={name}>
       <PropertyText {...{ name, says }} {...marksOf(verdict)}>
-        {trace === undefined ? verdictText({ verdict, leftOut }) : verdict}
+        {trace === undefined ? verdictText({ verdict, leftOut, isCovered }) : verdict}
         {verdict === 'violated' && expected === 'violated' && ', as expected'}
       </PropertyText>
       {trace !== undefined && (

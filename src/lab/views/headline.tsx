@@ -1,5 +1,6 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
+import { shellWord } from '../../report/text-layout.ts';
 import { selectedNode, tipOf } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import {
@@ -16,7 +17,14 @@ import { verdict, type OpenProtocol, type ShownAnswer } from '../state/lab.ts';
 import { isNarrow } from '../state/layout.ts';
 import { runHeadline, type RunHeadline } from '../state/run-headline.ts';
 import { harmHeadline, isTradeOff } from '../state/what-goes-wrong.ts';
-import { commandFor, leftOutTexts, usualSearch, type Headline } from '../state/worker-messages.ts';
+import {
+  acceptText,
+  commandFor,
+  leftOutTexts,
+  usualSearch,
+  type Acceptance,
+  type Headline,
+} from '../state/worker-messages.ts';
 import { Icon } from './header.tsx';
 import { mistakeCaption } from './mistake.ts';
 import { MutationSelect } from './model-pane.tsx';
@@ -87,7 +95,11 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
   const isBroken = own.tone === 'bad';
   const { entry, session, settings } = shown;
   const known = useSteady(useVerdict(shown, own.harmful));
-  const { word, claim, line, details, offer, repeat, leftOut, isOwnRun = false } = known;
+  const { word, claim, line, details, offer, repeat, leftOut, accept, isOwnRun = false } = known;
+  const command = commandFor(settings, usualSearch, entry.path, shown.model.protocol.parameters);
+  const accepting = accept && <AcceptBound accept={accept} command={command} />;
+  // The reader of a bundled spec wants its proof, and has no protocol to change.
+  const isBundled = entry.path === undefined;
   const isBeyond = useMemo(() => leavesConstraint(tipOf(session)), [tipOf(session)]);
   const scope = scopeOf(known, own) ?? (isBeyond && word === 'No' ? 'within bounds' : undefined);
   const ofOwnRun = `this one ${isBroken ? 'did' : 'will'}`;
@@ -101,12 +113,10 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
         {line} {isBeyond && word !== 'Yes' && 'Your run goes beyond the checked bounds. '}
         {leftOut && (
           <>
-            {leftOutTexts[leftOut]}{' '}
-            <code>
-              {commandFor(settings, usualSearch, entry.path, shown.model.protocol.parameters)}
-            </code>{' '}
+            {leftOutTexts[leftOut]} <code>{command}</code>{' '}
           </>
         )}
+        {!isBundled && accepting}
         {details.length > 0 && (
           <details>
             <summary>What was checked</summary>
@@ -114,6 +124,7 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
               {details.map((text) => (
                 <p key={text}>{text}</p>
               ))}
+              {isBundled && accepting}
               {repeat && (
                 <p>
                   <button type="button" onClick={repeat}>
@@ -132,6 +143,24 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
         </button>
       )}
     </div>
+  );
+}
+
+/** How to accept a bound that a check has chosen. The command is that of the same check. */
+export function AcceptBound({
+  accept,
+  command,
+}: {
+  readonly accept: Acceptance;
+  readonly command: string;
+}) {
+  return (
+    <p class="accept">
+      {acceptText(accept)} <code>{accept.line}</code> Or run{' '}
+      <code>
+        {command} {accept.acceptWith.map(shellWord).join(' ')}
+      </code>
+    </p>
   );
 }
 
