@@ -240,21 +240,20 @@ function rankOfRun({ trace, isShortest }: FoundRun): readonly number[] {
 
 /**
  * Ranks the scopes without a counterexample, to choose the one to report. In this order, the best scope is declared, has
- * the declared tick, has budgets that Faultline has chosen, cuts off no run before a liveness goal, has the fewest limits,
+ * the tick nearest to the declared one, has budgets that Faultline has chosen, cuts off no run before a liveness goal, has the fewest limits,
  * doesn't rest on aging's samples, and covers the most.
  */
 function rankOfScope({ within, notes }: NoRun, declared: Scope) {
   const { grid, ...limits } = within;
   return [
     Number(!isDeclared(within, declared)),
-    Number(grid !== undefined && grid.tickMs !== declared.grid?.tickMs),
+    (declared.grid?.tickMs ?? 0) - (grid?.tickMs ?? declared.grid?.tickMs ?? 0),
     // Budgets limit only the stimuli and timers that drive the growth, while a bound on runs limits them all.
     Number(includes({ ...(within.budgets && { budgets: within.budgets }) }, declared)),
     Number(notes?.cutOff !== undefined),
     Object.keys(limits).length,
     Number(grid?.sampledAfterMs !== undefined),
     -(grid?.untilMs ?? grid?.sampledAfterMs ?? Infinity),
-    grid?.tickMs ?? 0,
     ...[limits.events, limits.depth, limits.copies].map((max = Infinity) => -max),
   ];
 }

@@ -125,7 +125,8 @@ function canBeDeclared(model: Model, { grid, depth, constraint }: Scope, declare
   if (depth !== undefined && declared.depth === undefined && hasLiveness) return false;
   if (grid === undefined) return true;
   // A budget for drift counts errors of one tick, so it would allow less with a shorter tick.
-  if (grid.tickMs !== declared.grid?.tickMs && isCounted(model, 'drift')) return false;
+  const countsDrift = model.faults.drift !== undefined && isCounted(model, 'drift');
+  if (grid.tickMs !== declared.grid?.tickMs && countsDrift) return false;
   return (grid.untilMs ?? 0) <= horizonMax * grid.tickMs;
 }
 

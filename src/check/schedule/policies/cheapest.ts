@@ -12,8 +12,8 @@ import { variantsNeedingHelp } from '../provers.ts';
 import { shares, type ScheduledSearch, type SearchPolicy } from '../search-policy.ts';
 import { overrunFactor, workLimits } from '../work-limits.ts';
 
-/** A bound of this many timeouts and stimuli gets little further work: few bugs need more. */
-const highBound = 12;
+/** A bound this high gets little further work, because few bugs need more. A timeout or a stimulus causes a few steps. */
+const highBound = { events: 12, steps: 48 };
 
 /**
  * `cheapest` starts on a variant in which something keeps growing, once the checks with budgets are no longer at work.
@@ -67,6 +67,7 @@ function hasHadItsWork(search: ScheduledSearch): boolean {
   const nextStates = Math.max(states, bound.states * factor);
   if (ledger.settings.workMax && nextStates >= (ledger.options.statesMax ?? Infinity)) return true;
   const isDecided = outcome.properties.every(({ verdict }) => verdict !== 'unknown');
-  const isAmple = ledger.coveredScopes !== undefined || (isDecided && bound.max >= highBound);
+  const isHigh = bound.max >= highBound[bound.counts === 'steps' ? 'steps' : 'events'];
+  const isAmple = ledger.coveredScopes !== undefined || (isDecided && isHigh);
   return isAmple ? work * factor >= ample || ownWork >= overrunFactor * ample : ownWork >= usual;
 }
