@@ -24,7 +24,6 @@ describe('A bound that Faultline has chosen', () => {
     ['a bound on steps', designs.endlessRally, /^--depth-max \d+$/],
     ['a number of copies', designs.resending, /^--copies-max 64$/],
     ['a horizon', designs.dividedDuration, /^--horizon \d+$/],
-    ['sampled waits', designs.agingCaches, /^--sampled-after-ms 0$/],
     ['a shorter tick', designs.door('age > 1000 && age < 2000'), /^--tick 500 --\S+ \d+$/],
   ])('passes only once the user accepts it: %s', async (_, design, options) => {
     const offered = await checkJson(design());
@@ -50,6 +49,17 @@ describe('A bound that Faultline has chosen', () => {
         expect(own?.sampledAfterMs ?? Infinity).toBeGreaterThanOrEqual(grid?.sampledAfterMs ?? 0);
       }
     }
+  });
+
+  it('passes only once the user accepts it: sampled waits', async () => {
+    const { code, stdout } = await check(designs.agingCaches());
+    expect(code).toBe(3);
+    expect(stdout).toMatch(/\n {2}sampledAfterMs: 0,\nOr pass:\n {2}--sampled-after-ms 0\n$/);
+    for (const accepted of [
+      await check(designs.agingCaches(), '--sampled-after-ms', '0'),
+      await check(designs.agingCaches('sampledAfterMs: 0,')),
+    ])
+      expect([accepted.code, accepted.text]).toEqual([0, expect.stringContaining('only sampled')]);
   });
 
   it('is explained in a few lines, with what only longer runs reach', async () => {

@@ -153,7 +153,15 @@ function withFinerTick(ledger: CheckLedger, names: readonly string[]): Model | u
   });
   const isNeeded = names.length === 0 ? missesMoments(model, []) : asked.length > 0;
   const finer = isNeeded ? withShorterTick(model) : undefined;
-  return finer && { ...finer, properties: askingOnly(ledger.model, asked).properties };
+  if (finer === undefined) return undefined;
+  // A duration that the longer tick has kept exact may lie among the merged times of the shorter one.
+  const thresholdsMs = [...(ledger.fact('comparisons')?.durationsMs ?? [])];
+  const ages = finer.clocks?.ages;
+  return {
+    ...finer,
+    ...(ages && { clocks: { ages: { ...ages, thresholdsMs } } }),
+    properties: askingOnly(ledger.model, asked).properties,
+  };
 }
 
 /** Whether a property counts ticks, so that it would mean something else with shorter ones. */
