@@ -96,10 +96,32 @@ const retries = (
   goal: [factor, yardstick.name],
 });
 
+/** The examples whose fixes declare a bound, with their exports in `designs/undeclared.js`. */
+const undeclared: Readonly<Record<string, string>> = {
+  'growing/abp.ts': 'abp',
+  'growing/read-index.ts': 'readIndex',
+  'growing/selective-repeat.ts': 'selectiveRepeat',
+  'growing/stale-promise.ts': 'stalePromise',
+  'growing/topup.ts': 'topup',
+  'thresholds/counts.js#outbox': 'outbox',
+  'thresholds/counts.js#snapshot': 'snapshot',
+  'thresholds/elections.js#old-term': 'oldTerm',
+};
+
+/** The arguments that check the fix of an example without its bound, so that the check has to find one. */
+function fixOf(example: string): readonly string[] {
+  const name = undeclared[example];
+  return [
+    name ? `.scripts/bench/designs/undeclared.js#${name}` : `specs/examples/${example}`,
+    '--fixed',
+  ];
+}
+
 /** A design that keeps growing, with its bug or with `--fixed`. Its goal is a multiple of the yardstick's time. */
 const growing = (design: string, variant: 'bug' | 'fixed', factor: number): BenchModel => ({
   name: `keeps growing: ${design}, ${variant}`,
-  command: [`specs/examples/growing/${design}.ts`, ...(variant === 'fixed' ? ['--fixed'] : [])],
+  command:
+    variant === 'fixed' ? fixOf(`growing/${design}.ts`) : [`specs/examples/growing/${design}.ts`],
   keepsGrowing: true,
   goal: [factor, yardstick.name],
   peakRssBytesMax: 1.5 * 2 ** 30,
@@ -145,7 +167,10 @@ const deep = (
 ): readonly BenchModel[] =>
   [false, true].map((isFixed) => ({
     name: `threshold: ${[spec.split('#')[1], ...options].join(' ')}, ${isFixed ? 'fixed' : 'bug'}`,
-    command: [`specs/examples/thresholds/${spec}`, ...options, ...(isFixed ? ['--fixed'] : [])],
+    command: [
+      ...(isFixed ? fixOf(`thresholds/${spec}`) : [`specs/examples/thresholds/${spec}`]),
+      ...options,
+    ],
     keepsGrowing: true,
     goal: [isFixed ? 4 : bugFactor, yardstick.name],
     peakRssBytesMax: 2 ** 30,
@@ -293,7 +318,7 @@ export const benchModels: readonly BenchModel[] = [
   growing('election', 'fixed', 6),
   growing('jobs', 'bug', 4),
   growing('jobs', 'fixed', 6),
-  ...budgeted('topup', 'browser.submit', ['specs/examples/growing/topup.ts', '--fixed']),
+  ...budgeted('topup', 'browser.submit', fixOf('growing/topup.ts')),
   ...budgeted('tickets', 'store.upload', ['model-tests/searches/budgets/protocols.ts#tickets']),
   zoned('short-poll-long-lease, bug', 2, 'durations/short-poll-long-lease.ts'),
   zoned('leader-election, bug', 2, 'leader-election.ts'),

@@ -4,5 +4,6 @@ import { selectiveRepeat } from '../../../specs/examples/growing/selective-repea
 /** Selective repeat with at most six messages in flight. */
 export const boundedSelectiveRepeat = {
   ...selectiveRepeat,
+  budgetsFor: () => undefined,
   constraint: (view) => view.messages.length <= 6,
 } satisfies Protocol;

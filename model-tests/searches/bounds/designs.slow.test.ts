@@ -1,4 +1,5 @@
 import { check } from '#faultline';
+import { withoutBounds } from '../../support/without-bounds.ts';
 import { describe, expect, it } from 'vitest';
 import { shortPollLongLease } from '../../../specs/examples/durations/short-poll-long-lease.ts';
 import { boundedDesigns, designs } from './growing-designs.ts';
@@ -11,7 +12,12 @@ describe('a check without eventsMax', () => {
     },
   );
 
-  it.each(boundedDesigns)('ends with $verdict for the fixed $protocol.id', async (design) => {
+  const undeclared = boundedDesigns.map((one) => ({
+    ...one,
+    protocol: withoutBounds(one.protocol),
+  }));
+
+  it.each(undeclared)('ends with $verdict for the fixed $protocol.id', async (design) => {
     const options = { parameters: { fixed: true }, search: 'auto' } as const;
     const { verdict, bound, model } = await check(design.protocol, options);
     const { boundMin, budgetMin } = design;

@@ -1,6 +1,7 @@
 import type { Protocol, Verdict } from '#faultline';
 import { abp } from '../../../specs/examples/growing/abp.ts';
 import { watchedElection } from '../../../specs/examples/growing/election.ts';
+import { withoutBounds } from '../../support/without-bounds.ts';
 import { recurringJob } from '../../../specs/examples/growing/jobs.ts';
 import { retriedReadIndex } from '../../../specs/examples/growing/read-index.ts';
 import { ricartAgrawala } from '../../../specs/examples/growing/ricart-agrawala.ts';
@@ -37,4 +38,7 @@ export const boundedDesigns: readonly (Design & {
   { protocol: watchedElection, bugEvents: 1, verdict: 'unknown', boundMin: 2 },
 ];
 
-export const designs = [...provedDesigns, ...boundedDesigns];
+export const designs = [...provedDesigns, ...boundedDesigns].map((design) => ({
+  ...design,
+  protocol: withoutBounds(design.protocol),
+}));

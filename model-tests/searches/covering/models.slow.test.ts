@@ -1,6 +1,7 @@
 import { check, type CheckResult, type Verdict } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { bugs, type Case } from './bugs.ts';
+import { withoutBounds } from '../../support/without-bounds.ts';
 import { etcdReadIndex } from '../../../specs/examples/retries/etcd-read-index.ts';
 import { kafkaEndTxn } from '../../../specs/examples/retries/kafka-end-txn.ts';
 import { kafkaTruncation } from '../../../specs/examples/retries/kafka-truncation.ts';
@@ -93,7 +94,7 @@ const fixes: readonly Fix[] = [
 ];
 
 function checkInTurns({ protocol, options }: Case): Promise<CheckResult> {
-  return check(protocol, { ...options, search: 'auto' });
+  return check(withoutBounds(protocol), { ...options, search: 'auto' });
 }
 
 describe('A check of a protocol that resends', () => {

@@ -74,5 +74,6 @@ export const abp = defineProtocol({
     receiver: role(receiver),
   }),
   network: { order: 'fifo', loss: { max: 'unbounded' } },
+  budgets: ({ fixed }) => (fixed ? { sender: { 1000: 17, submit: 10 } } : undefined),
   monitors: { inOrderDelivery },
 });

@@ -143,6 +143,7 @@ export const retriedReadIndex = defineProtocol({
       stimuli: ['campaign'],
     }),
   }),
+  eventsMax: ({ fixed }) => (fixed ? 4 : undefined),
   monitors: {
     freshReads: linearizable('a read returns the latest commit index', commitIndex, {
       called: ({ from }) => ({ client: from, call: 'read' }),

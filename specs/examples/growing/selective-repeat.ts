@@ -110,5 +110,6 @@ export const selectiveRepeat = defineProtocol({
     };
   },
   network: { order: 'fifo', loss: { max: 'unbounded' } },
+  budgets: ({ fixed }) => (fixed ? { sender: { 1000: 5, submit: 2 } } : undefined),
   monitors: { inOrderDelivery },
 });

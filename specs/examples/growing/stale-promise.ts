@@ -106,6 +106,7 @@ export const stalePromise = defineProtocol({
     }),
     acceptor: role(acceptor, { count: acceptors.length }),
   }),
+  budgets: ({ fixed }) => (fixed ? { proposer: { 1000: 2 } } : undefined),
   properties: ({ invariant }) => ({
     agreement: invariant('at most one value is chosen', (view) => {
       const proposers = view.all('proposer');

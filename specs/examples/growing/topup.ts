@@ -106,6 +106,7 @@ export const walletTopup = defineProtocol({
     backend: role(backend),
     provider: role(provider, { stimuli: ['deposit'] }),
   }),
+  budgets: ({ fixed }) => (fixed ? { browser: { submit: 4 } } : undefined),
   properties: ({ invariant, leadsTo }) => ({
     noDoubleCharge: invariant(
       'the card is never charged twice',

@@ -104,6 +104,7 @@ export const kafkaEndTxn = defineProtocol({
     producer: role(producer, { input: { plan: planOf('commit', 'abort') } }),
     broker: role(broker, { input: { fixed } }),
   }),
+  copiesMax: ({ fixed }) => (fixed ? 64 : undefined),
   properties: ({ invariant, eventually }) => ({
     noAbortedRead: invariant('the transaction that should abort never commits', (view) => {
       return view.process('broker').context.outcomes[1] !== 'commit';

@@ -106,6 +106,7 @@ export const raftCompactedAppend = defineProtocol({
     follower: role(follower, { input: { fixed }, stimuli: ['compact'], durable }),
   }),
   faults: { crash: { roles: ['follower'], max: 1, restart: true } },
+  copiesMax: ({ fixed }) => (fixed ? 16 : undefined),
   properties: ({ invariant, deadlockFree }) => ({
     logMatching: invariant("the follower's entries are a prefix of the leader's log", (view) => {
       const { snapshot, log } = view.process('follower').context;

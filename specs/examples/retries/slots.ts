@@ -153,6 +153,7 @@ export const slotMigration = defineProtocol({
     };
   },
   network: { order: 'unordered' },
+  copiesMax: ({ fixed }) => (fixed ? 4 : undefined),
   properties: ({ invariant, eventuallyAlways }) => ({
     owned: invariant('some node serves the slot', (view) =>
       view.all('node').some(({ id, context }) => context.owner === id),

@@ -108,6 +108,7 @@ export const changelogGap = defineProtocol({
     replica: role(replica),
   }),
   network: { order: 'fifo', loss: { max: 1 } },
+  budgets: ({ fixed }) => (fixed ? { primary: { write: 7 } } : undefined),
   properties: ({ invariant }) => ({
     sameData: invariant('at the same revision, both copies have the same data', (view) => {
       const source = view.process('primary').context;

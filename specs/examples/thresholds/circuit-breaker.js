@@ -74,6 +74,7 @@ export const circuitBreaker = defineProtocol({
     proxy: role(proxy, { input, stimuli: ['call', 'cancel'] }),
     backend: role(backend, { stimuli: ['degrade', 'recover'] }),
   }),
+  eventsMax: ({ fixed }) => (fixed ? 13 : undefined),
   properties: ({ leadsTo }) => ({
     admitsAgain: leadsTo('the breaker admits a call again', {
       whenever: (view) => !admits(view),

@@ -115,6 +115,7 @@ export const snapshot = defineProtocol({
     };
   },
   faults: { crash: { roles: ['store'], max: 1, restart: true } },
+  budgets: ({ fixed }) => (fixed ? { client: { write: 8 } } : undefined),
   properties: ({ invariant }) => ({
     durable: invariant('no confirmed entry is lost', (view) => {
       const { compacted, log } = view.process('store').context;
@@ -199,6 +200,7 @@ export const outbox = defineProtocol({
       relay: role(relay, { actors: { publish: { done: [null], error: ['down'] } } }),
     };
   },
+  budgets: ({ fixed }) => (fixed ? { table: { insert: 2 } } : undefined),
   properties: ({ stepInvariant }) => ({
     inOrder: stepInvariant('the rows of a key keep their order', (...views) => {
       const [before, after] = views.map((view) => view.process('relay').context.newest);

@@ -68,5 +68,6 @@ export const creditWindow = defineProtocol({
     receiver: role(receiver, { input, stimuli: ['drain'] }),
   }),
   network: { order: 'fifo', loss: { max: 1 } },
+  eventsMax: ({ fixed }) => (fixed ? 12 : undefined),
   properties: ({ deadlockFree }) => ({ flows: deadlockFree('the stream never stalls for good') }),
 });

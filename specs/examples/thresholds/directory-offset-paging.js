@@ -101,6 +101,7 @@ export const directoryOffsetPaging = defineProtocol({
     }),
     provisioner: role(provisioner, { input: { fixed, limit } }),
   }),
+  budgets: ({ fixed }) => (fixed ? { directory: { hire: 3 } } : undefined),
   properties: ({ invariant }) => ({
     onlyLeaversDeactivated: invariant(
       'no user who is still in the directory is deactivated',

@@ -226,6 +226,7 @@ export const oldTerm = defineProtocol({
   parameters,
   roles: (input) => ({ node: nodes(server, 3, () => input, ['write']) }),
   network: { order: 'fifo' },
+  eventsMax: ({ fixed }) => (fixed ? 4 : undefined),
   properties: ({ invariant }) => ({
     complete: invariant('a leader has all entries of earlier commits', (view) => {
       const has = (own, { term, log, committed }) =>

@@ -70,6 +70,7 @@ export const logShipper = defineProtocol({
     collector: role(collector, { input }),
   }),
   network: { order: 'fifo' },
+  budgets: ({ fixed }) => (fixed ? { shipper: { line: 30 } } : undefined),
   properties: ({ leadsTo }) => ({
     shipped: leadsTo('a flush eventually succeeds', {
       whenever: (view) => view.process('shipper').context.size > 0,

@@ -128,6 +128,7 @@ export const multipartResume = defineProtocol({
   }),
   network: { order: 'fifo' },
   faults: { crash: { max: 1, roles: ['uploader'], restart: true } },
+  depthMax: ({ fixed }) => (fixed ? 13 : undefined),
   properties: ({ invariant }) => ({
     whole: invariant(
       'a published backup has all its parts',

@@ -78,6 +78,7 @@ export const orderSaga = defineProtocol({
     warehouse: role(warehouse, { stimuli: ['restock'] }),
   }),
   network: { loss: { max: 2 } },
+  budgets: ({ fixed }) => (fixed ? { saga: { buy: 2 } } : undefined),
   properties: ({ invariant }) => ({
     notBoth: invariant(
       'no order is both shipped and refunded',

@@ -67,5 +67,6 @@ export const paymentDedup = defineProtocol({
     till: role(till, { count: 2, stimuli: ['sale'] }),
   }),
   network: { duplication: { max: 1 } },
+  budgets: ({ fixed }) => (fixed ? { till: { sale: 3 } } : undefined),
   monitors: { chargedOnce: monitor('no payment is charged twice', ledger) },
 });

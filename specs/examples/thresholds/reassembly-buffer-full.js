@@ -88,6 +88,7 @@ export const reassemblyBufferFull = defineProtocol({
     receiver: role(receiver, { input: { fixed, limit } }),
   }),
   network: { order: 'fifo', loss: { max: 1 } },
+  budgets: ({ fixed }) => (fixed ? { sender: { 1000: 8, write: 3 } } : undefined),
   properties: ({ leadsTo }) => ({
     flushReturns: leadsTo('all frames that were written before a flush are acknowledged', {
       whenever: (view) => view.process('sender').context.flushUpTo !== null,

@@ -94,6 +94,7 @@ export const registryGcBacklog = defineProtocol({
     }),
   }),
   time: { timeouts: 'timed', tick: 60_000 },
+  budgets: ({ fixed }) => (fixed ? { registry: { push: 2 } } : undefined),
   properties: ({ invariant }) => ({
     imagesArePullable: invariant('the layer of every tagged image exists', (view) => {
       const { layers, tagged } = view.process('registry').context;

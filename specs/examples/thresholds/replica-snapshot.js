@@ -54,6 +54,7 @@ export const replicaSnapshot = defineProtocol({
     primary: role(primary, { input, stimuli: ['write'] }),
     replica: role(replica, { count: 2, input }),
   }),
+  budgets: ({ fixed }) => (fixed ? { primary: { write: 8 } } : undefined),
   properties: ({ stepInvariant }) => ({
     monotonic: stepInvariant('a replica never goes back', (before, after) =>
       after

@@ -116,6 +116,7 @@ export const sessionDenylistEviction = defineProtocol({
     gateway: role(gateway, { input: { fixed, limit } }),
   }),
   time: { timeouts: 'timed', tick: 1000, delayMax: 2 },
+  budgets: ({ fixed }) => (fixed ? { app: { signIn: 2, browse: 2 } } : undefined),
   properties: ({ invariant }) => ({
     signOutIsFinal: invariant(
       'no request that is sent after a confirmed sign-out is served',

@@ -60,6 +60,7 @@ export const usageMeter = defineProtocol({
     api: role(api, { count: 2, stimuli: ['request'] }),
     biller: role(biller, { input }),
   }),
+  budgets: ({ fixed }) => (fixed ? { api: { request: 16 } } : undefined),
   properties: ({ invariant }) => ({
     allCounted: invariant('each served call is billed or pending', (view) => {
       const served = view.all('api').reduce((sum, one) => sum + one.context.served, 0);

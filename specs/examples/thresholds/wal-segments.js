@@ -63,6 +63,7 @@ export const walSegments = defineProtocol({
   }),
   network: { order: 'fifo' },
   faults: { crash: { max: 1, roles: ['store'], restart: true } },
+  eventsMax: ({ fixed }) => (fixed ? 33 : undefined),
   properties: ({ invariant }) => ({
     durable: invariant(
       'acknowledged records are in the log',

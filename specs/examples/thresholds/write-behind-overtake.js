@@ -106,6 +106,7 @@ export const writeBehindOvertake = defineProtocol({
     }),
     database: role(database, { input: { fixed } }),
   }),
+  budgets: ({ fixed }) => (fixed ? { cache: { create: 2, edit: 2 } } : undefined),
   properties: ({ invariant }) => ({
     cleanMeansSaved: invariant(
       'when the cache has nothing left to write, the database has every latest cart',
