@@ -13,6 +13,7 @@ import {
 import type { MachineFindings } from './machine/finding.ts';
 import { declaredOf, notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
+import { untriedIn } from '../protocol/untried-faults.ts';
 import type { AuditedOutcome } from './audit-outcome.ts';
 import { isDeclared } from './declared-bounds.ts';
 import { fixedSourcesOf } from './machine/machine-policy.ts';
@@ -64,6 +65,7 @@ export function conclude(
     ...found,
     verdict,
     ...(offer && { offer }),
+    untried: untriedIn(outcome.model),
     properties,
     assumed,
     ...(audited.doubts.length > 0 && { audited: audited.doubts }),

@@ -17,6 +17,8 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   readonly verdict: Verdict;
   /** Present if the verdict is `unknown` only because Faultline has chosen a bound. It says how to accept that bound. */
   readonly offer?: BoundOffer;
+  /** The kinds of faults that the model doesn't have, such as `crashes`. A pass says nothing about them. */
+  readonly untried: readonly string[];
   /** The values that kept growing until the check was stopped or chose a bound. Empty after any other check. */
   readonly growth: readonly Growth[];
   /**

@@ -88,7 +88,11 @@ describe('A bound that Faultline has chosen', () => {
       /\n {2}budgets: \{ user: \{ type: \d+ \} \},\n/,
     );
     const bounded = defineProtocol({ ...declaration, budgets: { user: { type: 3 } } });
-    expect(expectHolds(bounded)).toMatchObject({ verdict: 'holds in bounds', distinctStates: 4 });
+    expect(expectHolds(bounded)).toMatchObject({
+      verdict: 'holds in bounds',
+      distinctStates: 4,
+      untried: expect.arrayContaining(['crashes']),
+    });
   });
 });
 

@@ -1,4 +1,5 @@
-import { changedRulesOf, untriedIn } from '../text/limits-text.ts';
+import { untriedIn } from '../../protocol/untried-faults.ts';
+import { changedRulesOf } from '../text/limits-text.ts';
 import { modelNotes } from '../text/model-text.ts';
 import type { Faults, Network, Time } from '../../protocol/faults.ts';
 import { notAskedIn, type Model } from '../../protocol/model.ts';

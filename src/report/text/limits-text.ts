@@ -8,7 +8,7 @@ import {
   type FaultKind,
 } from '../../protocol/faults.ts';
 import { modelForRuns, type Model } from '../../protocol/model.ts';
-import { hasConnections } from '../../protocol/server.ts';
+import { isTried, untriedIn } from '../../protocol/untried-faults.ts';
 import { hang, onOneLine, type TextOptions } from '../text-layout.ts';
 
 /** How the model differs from its source. After a pass, also what the check didn't cover. */
@@ -87,30 +87,4 @@ function isCoveredBy(size: string, model: Model): boolean {
 /** How often a fault can happen. */
 function countOf(model: Model, kind: FaultKind): number {
   return isTried(model, kind) ? limitOf(budgetOf(model, kind)) || Infinity : 0;
-}
-
-/** The kinds of faults and delays that a model leaves out, such as `crashes`. A single machine has none to try. */
-export function untriedIn(model: Model): readonly string[] {
-  if (model.protocol.machine !== undefined) return [];
-  const { time, faults } = model;
-  return [
-    ...(time.delayMax === 0 ? ['message delays'] : []),
-    ...(time.timeouts === 'accurate' ? ['timeouts that fire too early'] : []),
-    ...(hasConnections(model) && isTried(model, 'reorder')
-      ? ['reordering on the connections to servers']
-      : []),
-    ...allFaultKinds.flatMap((kind) => {
-      if (!isTried(model, kind)) return faultKinds[kind].noun[1];
-      return kind === 'crash' && faults.crash?.restart !== true ? 'restarts' : [];
-    }),
-  ];
-}
-
-/** Whether the model has a fault, or a network or timers that behave as if it had. */
-function isTried(model: Model, kind: FaultKind): boolean {
-  const { network, time } = model;
-  if (limitOf(budgetOf(model, kind)) > 0 && model.faults.total !== 0) return true;
-  if (kind === 'drop' || kind === 'duplicate') return network.delivery === 'keeps';
-  if (kind === 'reorder') return network.order === 'unordered' || network.order === 'set';
-  return kind === 'drift' && time.timeouts !== 'timed';
 }
