@@ -130,6 +130,7 @@ export function sampleResult(differences: Partial<CheckResult> = {}): CheckResul
   return {
     model: sampleModel,
     verdict: 'holds',
+    untried: [],
     properties: [],
     distinctStates: 288,
     generatedStates: 1146,
