@@ -23,7 +23,6 @@ const pagesWithCommands: readonly GeneratedPage[] = [
     render: (present) => withShownOutput(withSection(present, 'results', shortResultsTable())),
   },
   { path: 'docs/guide/first-protocol.md', render: withShownOutput },
-  { path: 'docs/guide/which-verdict.md', render: withShownOutput },
   { path: 'docs/guide/write-a-spec.md', render: withShownOutput },
   { path: 'docs/guide/programs.md', render: withShownOutput },
   { path: 'docs/guide/logs.md', render: withShownOutput },

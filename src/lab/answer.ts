@@ -17,7 +17,6 @@ import { decidedTexts, turnWarnings } from '../report/text/turns-text.ts';
 import { repeatsText } from '../report/text/covering-text.ts';
 import { wordDoubts } from '../report/text/doubts.ts';
 import { climbedText } from '../report/text/growth-text.ts';
-import { untriedIn } from '../report/text/limits-text.ts';
 import { scopeText, whyBoundedText } from '../report/text/scope-text.ts';
 import { neverText } from '../report/text/unexercised-text.ts';
 import { choicesOf, linkText, modelFor, type Settings } from '../traces/files/link.ts';
@@ -338,7 +337,7 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
     leftOut: leftOutBy(result),
     bound: result.bound,
     chosen: chosenBoundOf(result),
-    untried: untriedIn(result.model),
+    untried: result.untried,
     properties,
   };
 }
@@ -349,10 +348,15 @@ function chosenBoundOf(result: ExplainedCheck): ChosenBound | undefined {
   // A browser has no zones, and the text for `leftOut` gives that reason.
   const isOnlyTime = scope.grid !== undefined && result.growth.length === 0;
   return {
-    scope: scopeText(result, scope),
-    beyond: isOnlyTime ? '' : ` ${whyBoundedText(result, scope)}${climbedText(result)}`,
+    scope: forPage(scopeText(result, scope)),
+    beyond: isOnlyTime ? '' : forPage(` ${whyBoundedText(result, scope)}${climbedText(result)}`),
     accept,
   };
+}
+
+/** A text of the command, with the lab's quotation marks and its commas in numbers. */
+function forPage(text: string): string {
+  return text.replaceAll(/`(.+?)`/g, '“$1”').replaceAll(/(?<=\d) (?=\d{3}\b)/g, ',');
 }
 
 function leftOutBy(result: ExplainedCheck): CheckedModel['leftOut'] {

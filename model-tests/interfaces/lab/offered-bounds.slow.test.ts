@@ -25,7 +25,7 @@ it('says No for a growing list only with the line that it offers', async () => {
   const add = Number(accept?.acceptWith[1]?.split('=')[1]);
   expect(word).toBe('Not known yet');
   expect(line).toContain(
-    `× add for each queue, without failures. There is no proof, because \`jobs\` of queue keeps growing.`,
+    `× add for each queue, without failures. There is no proof, because “jobs” of queue keeps growing.`,
   );
   expect(accept).toEqual({
     line: `budgets: { queue: { add: ${add} } },`,

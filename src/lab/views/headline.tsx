@@ -97,9 +97,11 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
   const known = useSteady(useVerdict(shown, own.harmful));
   const { word, claim, line, details, offer, repeat, leftOut, accept, isOwnRun = false } = known;
   const command = commandFor(settings, usualSearch, entry.path, shown.model.protocol.parameters);
-  const accepting = accept && <AcceptBound accept={accept} command={command} />;
   // The reader of a bundled spec wants its proof, and has no protocol to change.
   const isBundled = entry.path === undefined;
+  const accepting = accept && (
+    <AcceptBound accept={accept} command={leftOut && !isBundled ? undefined : command} />
+  );
   const isBeyond = useMemo(() => leavesConstraint(tipOf(session)), [tipOf(session)]);
   const scope = scopeOf(known, own) ?? (isBeyond && word === 'No' ? 'within bounds' : undefined);
   const ofOwnRun = `this one ${isBroken ? 'did' : 'will'}`;
@@ -146,20 +148,20 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
   );
 }
 
-/** How to accept a bound that a check has chosen. The command is that of the same check. */
+/** How to accept a bound that a check has chosen. */
 export function AcceptBound({
   accept,
   command,
 }: {
   readonly accept: Acceptance;
-  readonly command: string;
+  /** That of the same check. Undefined if the text before this one ends with it. */
+  readonly command: string | undefined;
 }) {
   return (
     <p class="accept">
-      {acceptText(accept)} <code>{accept.line}</code> Or run{' '}
-      <code>
-        {command} {accept.acceptWith.map(shellWord).join(' ')}
-      </code>
+      {acceptText(accept)} <code>{accept.line}</code>{' '}
+      {command ? 'Or run:' : 'Or add to that command:'}{' '}
+      <code>{[command ?? [], accept.acceptWith.map(shellWord)].flat().join(' ')}</code>
     </p>
   );
 }
