@@ -22,7 +22,7 @@ const recorded = {
   'check --json': `schemaVersion protocol spec size mutation parameters network faults time
     verdict properties notAsked notes differs ending distinctStates generatedStates
     depth frontier endStates constrainedStates localSteps seconds bytes
-    search traces symmetry assumed unfailing merging growth coverage
+    search traces symmetry assumed unfailing untried merging growth coverage
     searches obsolete symbolic covering zones aging bound climbed isTimeUp
     machine`,
   'a property of a check': 'name says kind verdict scope expected trace steps',

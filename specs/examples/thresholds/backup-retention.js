@@ -98,6 +98,7 @@ export const backupRetention = defineProtocol({
   }),
   network: { loss: { max: 1 } },
   time: { timeouts: 'timed', tick: 60_000, delayMax: 5 },
+  budgets: ({ fixed }) => (fixed ? { scheduler: { [BACKUP_INTERVAL]: 3 } } : undefined),
   properties: ({ invariant }) => ({
     canRestore: invariant(
       'once a backup has completed, the catalog always has a completed backup',
