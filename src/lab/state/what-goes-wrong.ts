@@ -144,13 +144,8 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
     return unknown('The protocol has no property that says what must not happen.');
   }
   if (cut !== undefined) return unknown(`No violation in ${statesText(cut)}.`);
-  const bounded = searches.find(({ checked }) => checked.chosen !== undefined);
-  if (bounded?.checked.chosen !== undefined) {
-    const { scope, beyond, accept } = bounded.checked.chosen;
-    const line = `No violation ${scope}, ${settingText(bounded.model)}.${beyond}`;
-    // The model on the page needs no bound if only a further failure does.
-    return { ...unknown(line), ...(bounded === whole && { accept }) };
-  }
+  const offer = offerAmong(whole, others);
+  if (offer !== undefined) return { ...unknown(offer.line), ...offer };
   if (claim === undefined || !(isProven(whole) || isSafe(whole))) {
     return unknown(`No violation in ${statesText(whole)}, but some properties are not confirmed.`);
   }
@@ -167,6 +162,19 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   const line = `That holds${when} in ${statesText(whole)}.${repeats}${but}${prices.join('')}${open}${notTriedText(untriedInAll(searches))}${skipped}`;
   const scope = whole.checked.bound && { scope: 'up to a bound' };
   return { word: 'No', ...scope, claim: `${capitalized(claim)}.`, line, details };
+}
+
+/** What the first search with a bound of its own has covered. Undefined if no search has chosen a bound. */
+function offerAmong(
+  whole: Searched,
+  others: readonly Searched[],
+): Pick<Headline, 'line' | 'accept'> | undefined {
+  const bounded = [whole, ...others].find(({ checked }) => checked.chosen !== undefined);
+  if (bounded?.checked.chosen === undefined) return undefined;
+  const { scope, beyond, accept } = bounded.checked.chosen;
+  const line = `No violation ${scope}, ${settingText(bounded.model)}.${beyond}`;
+  // The model on the page needs no bound if only a further failure does.
+  return bounded === whole ? { line, accept } : { line };
 }
 
 /** The kinds of faults that none of some searches has tried. */

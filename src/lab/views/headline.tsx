@@ -95,13 +95,9 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
   const isBroken = own.tone === 'bad';
   const { entry, session, settings } = shown;
   const known = useSteady(useVerdict(shown, own.harmful));
-  const { word, claim, line, details, offer, repeat, leftOut, accept, isOwnRun = false } = known;
+  const { word, claim, line, details, offer, repeat, leftOut, isOwnRun = false } = known;
   const command = commandFor(settings, usualSearch, entry.path, shown.model.protocol.parameters);
-  // The reader of a bundled spec wants its proof, and has no protocol to change.
-  const isBundled = entry.path === undefined;
-  const accepting = accept && (
-    <AcceptBound accept={accept} command={leftOut && !isBundled ? undefined : command} />
-  );
+  const accepting = acceptingParts(known, command, entry.path === undefined);
   const isBeyond = useMemo(() => leavesConstraint(tipOf(session)), [tipOf(session)]);
   const scope = scopeOf(known, own) ?? (isBeyond && word === 'No' ? 'within bounds' : undefined);
   const ofOwnRun = `this one ${isBroken ? 'did' : 'will'}`;
@@ -118,7 +114,7 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
             {leftOutTexts[leftOut]} <code>{command}</code>{' '}
           </>
         )}
-        {!isBundled && accepting}
+        {accepting.onPlate}
         {details.length > 0 && (
           <details>
             <summary>What was checked</summary>
@@ -126,7 +122,7 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
               {details.map((text) => (
                 <p key={text}>{text}</p>
               ))}
-              {isBundled && accepting}
+              {accepting.inDetails}
               {repeat && (
                 <p>
                   <button type="button" onClick={repeat}>
@@ -146,6 +142,14 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
       )}
     </div>
   );
+}
+
+/** Where an answer shows how to accept its bound. The reader of a bundled spec wants its proof, and has no protocol to change. */
+function acceptingParts({ accept, leftOut }: Headline, command: string, isBundled: boolean) {
+  if (accept === undefined) return {};
+  return isBundled
+    ? { inDetails: <AcceptBound accept={accept} command={command} /> }
+    : { onPlate: <AcceptBound accept={accept} command={leftOut ? undefined : command} /> };
 }
 
 /** How to accept a bound that a check has chosen. */
