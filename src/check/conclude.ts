@@ -89,16 +89,26 @@ function verdictAndOffer(
   // The states that a check has left unvisited could still show an error in a chart, or that the search has merged
   // states that differ.
   if (isCutShort(outcome.ending)) return { verdict: 'unknown' };
-  if (verdict !== 'holds in bounds') return { verdict };
+  // A witness decides its property, but says nothing about errors in the charts.
+  const hasOnlyRuns = outcome.isBounded && properties.every(({ trace }) => trace !== undefined);
+  if (verdict === 'unknown' || (verdict === 'holds' && !hasOnlyRuns)) return { verdict };
   const own = properties.flatMap(({ verdict, scope }) =>
     verdict === 'holds in bounds' ? scope! : [],
   );
-  const scopes = (own.length > 0 ? own : [scopeOfSearch(outcome)]).map(
+  const scopes = (own.length > 0 ? own : [scopeOfCharts(outcome)]).map(
     ({ faults: _, ...scope }) => scope,
   );
   if (scopes.every((scope) => isDeclared(scope, declared))) return { verdict };
   const offer = offerOf(outcome, scopes, declared);
   return { verdict: 'unknown', ...(offer && { offer }) };
+}
+
+/** The runs in which the charts have no error. Without a horizon or a bound, a model with clocks was searched by aging. */
+function scopeOfCharts(outcome: CheckOutcome): Scope {
+  const { aging, bound, model } = outcome;
+  const scope = scopeOfSearch(outcome);
+  if (aging === undefined || scope.grid !== undefined || (bound && !bound.isChosen)) return scope;
+  return { ...scope, grid: { tickMs: model.time.tick ?? 1, sampledAfterMs: aging.exactAgeMs } };
 }
 
 /** The result of a property, if the user accepted the bounds within which it has no counterexample. */

@@ -36,8 +36,8 @@ export interface CheckOptions
    */
   readonly eventsMax?: number | undefined;
   /**
-   * If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each message in flight. By
-   * default, it is the protocol's `copiesMax`.
+   * If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each message in flight. Only
+   * the default search applies it. By default, it is the protocol's `copiesMax`.
    */
   readonly copiesMax?: number | undefined;
   /**

@@ -29,6 +29,28 @@ export const logWithoutProperties = design(
   `roles: () => ({ writer: role(writer, { stimuli: ['write'] }) }),`,
 );
 
+/** A witness decides the only property, but the chart may have an error in longer runs. */
+export const logWithGoal = design(
+  writer,
+  `roles: () => ({ writer: role(writer, { stimuli: ['write'] }) }),
+  properties: ({ reachable }) => ({ two: reachable('two entries', (view) => view.process('writer').context.log.length === 2) }),`,
+);
+
+/** The chart throws on a date that no sample tries. */
+export const leapDay = design(
+  `const job = createMachine({ on: { run: { guard: () => new Date().getUTCMonth() === 1 && new Date().getUTCDate() === 29,
+    actions: assign(() => { throw new Error('leap day'); }) } } });`,
+  `roles: () => ({ job: role(job, { stimuli: ['run'] }) }), time: { timeouts: 'timed', tick: 1000 },`,
+);
+
+/** A sequence number wraps around after more steps than random runs take. */
+export const wrappingNumber = design(
+  `const sender = createMachine({ context: { count: 0, wire: 0 }, on: {
+    publish: { actions: assign(({ context }) => ({ count: context.count + 1, wire: (context.count + 1) % 30_000 })) } } });`,
+  `roles: () => ({ sender: role(sender, { stimuli: ['publish'] }) }),
+  properties: ({ invariant }) => ({ same: invariant('no wrap', (view) => view.process('sender').context.count === view.process('sender').context.wire) }),`,
+);
+
 /** Two processes answer each other forever, and one keeps a log. Neither a stimulus nor a timer can limit that. */
 export const endlessRally = design(
   `const writer = createMachine({ context: { log: [] }, entry: send('echo', { type: 'ping' }),
@@ -117,6 +139,20 @@ export const busyServer = design(
     ready: { on: { ask: { actions: reply({ type: 'ok' }) }, compact: 'stuck' } },
     stuck: { on: { ask: { actions: reply({ type: 'busy' }) } } } } });`,
   `roles: () => ({ client: role(client), server: role(server, { stimuli: ['compact'] }) }),
+  properties: ({ eventually }) => ({ served: eventually('served', (view) => view.process('client').matches('done')) }),`,
+);
+
+/** The same with a client that compares the time of its last request. */
+export const busyServerWithClock = design(
+  `const client = createMachine({ context: { at: 0 }, initial: 'asking', states: {
+    asking: { entry: [assign({ at: () => Date.now() }), send('server', { type: 'ask' })], on: { ok: 'done', busy: 'backoff' } },
+    backoff: { after: { retry: { guard: ({ context }) => Date.now() - context.at >= 1000, target: 'asking' } } }, done: {} } },
+    { delays: { retry: 1000 } });
+  const server = createMachine({ initial: 'ready', states: {
+    ready: { on: { ask: { actions: reply({ type: 'ok' }) }, compact: 'stuck' } },
+    stuck: { on: { ask: { actions: reply({ type: 'busy' }) } } } } });`,
+  `roles: () => ({ client: role(client), server: role(server, { stimuli: ['compact'] }) }),
+  time: { timeouts: 'timed', tick: 1000, delayMax: 1 },
   properties: ({ eventually }) => ({ served: eventually('served', (view) => view.process('client').matches('done')) }),`,
 );
 

@@ -62,6 +62,15 @@ describe('A bound that Faultline has chosen', () => {
       expect([accepted.code, accepted.text]).toEqual([0, expect.stringContaining('only sampled')]);
   });
 
+  it.each([
+    ['a goal', designs.logWithGoal],
+    ['nothing', designs.leapDay],
+  ])('gives no pass to a protocol that asks for %s', async (_, design) => {
+    const { code, acceptWith } = await checkJson(design());
+    expect(code).toBe(3);
+    expect((await check(design(), ...acceptWith!)).code).toBe(0);
+  });
+
   it('is explained in a few lines, with what only longer runs reach', async () => {
     const { code, stdout, text } = await check(designs.lockout());
     expect(code).toBe(3);
@@ -106,6 +115,16 @@ describe('A declared bound', () => {
       const { code, text } = await check(design(), '--budget', budget, ...search);
       expect([code, text]).toEqual([1, expect.stringContaining('repeat forever')]);
     }
+  });
+
+  it('hides no livelock of a chart that reads the clock', async () => {
+    const { code } = await check(designs.busyServerWithClock(), '--budget', 'client.retry=3');
+    expect(code).toBe(1);
+  });
+
+  it('is searched to its end, however high it is', async () => {
+    const design = designs.wrappingNumber('budgets: { sender: { publish: 30_001 } },');
+    expect((await check(design)).code).toBe(1);
   });
 
   it('is reported, and is no part of the scope, if it limits no step', async () => {

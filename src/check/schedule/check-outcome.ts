@@ -417,7 +417,7 @@ function transitionsBeyondBound(ledger: CheckLedger, found: Judged): Doubt[] {
 /** The doubt about the user's budgets that have cut off no run of a complete search. */
 function unusedBudgets(ledger: CheckLedger, main: CheckOutcome, { verdict }: Judged): Doubt[] {
   const { protocol, parameters } = ledger.model;
-  if (verdict === 'violated' || !main.isExplored) return [];
+  if (verdict === 'violated' || !main.isExplored || main.bound !== undefined) return [];
   const limiting = limitingBudgets(main.model);
   const names = [protocol.budgetsFor?.(parameters), ledger.options.budgets]
     .flatMap((budgets) => listBudgets(budgets))

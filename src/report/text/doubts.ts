@@ -1,5 +1,6 @@
 import type { Doubt } from '../../check/doubts.ts';
 import type { Verdict } from '../../engine/verdict/verdict.ts';
+import { horizonMax } from '../../protocol/faults.ts';
 import { counted, grouped, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
 import { auditText } from './audit-text.ts';
 import { keepsGrowingText } from './growth-text.ts';
@@ -247,7 +248,11 @@ function subjectOf(what: string): string {
 }
 
 function endlessWaitText({ what, ticks, horizon }: DoubtOf<'endless wait'>): string {
-  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}, and the check ends before that. Set time.horizon or --horizon to ${horizon}.`;
+  const fix =
+    horizon <= horizonMax
+      ? `Set time.horizon or --horizon to ${horizon}.`
+      : 'No horizon can be long enough, so make the wait shorter for the check, or time.tick longer.';
+  return `${subjectOf(what)} waits for ${counted(ticks, 'tick')}, and the check ends before that. ${fix}`;
 }
 
 const walkStep = 'To test random runs instead, use `faultline walk`.';

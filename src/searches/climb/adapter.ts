@@ -12,6 +12,8 @@ import type { ClimbFinding } from './checked-runs.ts';
 import { finish, type Pausable } from '../../engine/explore/pausable.ts';
 import { longRunSteps, SpecError, verifyTrace } from '../../engine/verdict/trace.ts';
 import type { CheckProgress, PropertyResult } from '../../engine/verdict/verdict.ts';
+import { budgetFor, listBudgets } from '../../protocol/budgets.ts';
+import type { ConfirmedGrowth } from '../growth.ts';
 import type { Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { SearchOutcome } from '../outcome.ts';
@@ -137,9 +139,19 @@ export class ClimbSearch implements SlicedSearch {
         areAllLivelocks: climb.hasOnlyLivelocks,
       },
     ];
-    if (growth !== undefined) facts.push({ kind: 'growth', growth });
+    if (growth !== undefined && !this.#mayEndAtBudget(growth))
+      facts.push({ kind: 'growth', growth });
     if (risen !== undefined) facts.push({ kind: 'likely growth', growth: risen });
     return facts;
+  }
+
+  /** Whether all stimuli and timers behind some growth have budgets, and the value hasn't risen beyond the highest yet. */
+  #mayEndAtBudget({ sources, most }: ConfirmedGrowth): boolean {
+    const { budgets } = this.#climb.runs.system.stateSlots.model;
+    const isAhead = (max: number) => max >= Math.abs(most);
+    if (!listBudgets(budgets).some(({ max }) => isAhead(max))) return false;
+    const limits = sources().map((one) => budgetFor(budgets, one));
+    return limits.some(isAhead) && !limits.includes(Infinity);
   }
 
   newTraces(): readonly EarlyTrace[] {

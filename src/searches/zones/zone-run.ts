@@ -294,7 +294,9 @@ export class ZoneRun {
    * the only obstacle is data that keeps growing.
    */
   get followsCode(): boolean {
-    const isBlocked = this.obstacle !== undefined && !(this.obstacle instanceof UnboundedGrowth);
+    const { obstacle } = this;
+    const isOfSize = obstacle instanceof UnboundedGrowth || obstacle instanceof CutByBudget;
+    const isBlocked = obstacle !== undefined && !isOfSize;
     return !isBlocked && !this.#hasMetUnfollowedCode && this.unfollowed.size === 0;
   }
 
@@ -509,10 +511,10 @@ export class ZoneRun {
     // No cycle violates the property, but a budget has cut off a step that fairness demands. So the property may only
     // seem to hold because no fair run stays within the budgets. Leave it to a search in ticks.
     if (components.length === 0 && beyond.some(isDemanded))
-      throw new Unsupported('a budget ends runs that fairness would continue');
+      throw new CutByBudget('a budget ends runs that fairness would continue');
     const mayHideCycle = components.length === 0 && beyond.length > 0;
     if (mayHideCycle && (yield* maySpendInCycle(this.graph, vertices, terms.violations)))
-      throw new Unsupported('a step that spends a budget may be part of a livelock');
+      throw new CutByBudget('a step that spends a budget may be part of a livelock');
     if (components.length === 0) return !cells.hasGap;
     this.hinted.add(name);
     const livelocks = new Livelocks(cells, this.runs, vertices, components);
@@ -693,3 +695,6 @@ function predicatesIn(property: LivenessProperty): readonly StatePredicate<View>
 function workOfGraph({ effects, edgeCount }: ZoneGraph): number {
   return effects.length * workOf.effect + edgeCount * workOf.edge;
 }
+
+/** The search has followed all code within the budgets, but they keep it from deciding a liveness property. */
+class CutByBudget extends Unsupported {}
