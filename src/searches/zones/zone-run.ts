@@ -291,13 +291,12 @@ export class ZoneRun {
 
   /**
    * Whether zones could represent all that the model's code has done so far with times and counters. It stays true if
-   * the only obstacle is data that keeps growing.
+   * the only obstacle is data that keeps growing, or a budget.
    */
   get followsCode(): boolean {
-    const { obstacle } = this;
-    const isOfSize = obstacle instanceof UnboundedGrowth || obstacle instanceof CutByBudget;
-    const isBlocked = obstacle !== undefined && !isOfSize;
-    return !isBlocked && !this.#hasMetUnfollowedCode && this.unfollowed.size === 0;
+    const isBlocked = this.obstacle !== undefined && !(this.obstacle instanceof UnboundedGrowth);
+    const isFollowed = this.unfollowed.values().every((error) => error instanceof CutByBudget);
+    return !isBlocked && !this.#hasMetUnfollowedCode && isFollowed;
   }
 
   /**
