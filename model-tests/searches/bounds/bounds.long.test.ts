@@ -118,7 +118,7 @@ describe('eventsMax', () => {
       0,
       { counts: 'timeouts and stimuli', max: 2, states: 28, isChosen: false },
     ]);
-    const declared = { ...lateSurprise, eventsMaxFor: () => 2 };
+    const declared = { ...lateSurprise, boundsFor: () => ({ eventsMax: 2 }) };
     expect(checkSync(declared).distinctStates).toBe(28);
     expect(checkSync(declared, { eventsMax: 1 }).distinctStates).toBe(7);
     await expect(check(declared, { symbolic: true })).rejects.toThrow('FL403');
@@ -178,7 +178,7 @@ describe('eventsMax', () => {
   });
 
   it('bounds the mutants, too', async () => {
-    const protocol = { ...withOnly(hangingEditor, 'ends'), eventsMaxFor: () => 2 };
+    const protocol = { ...withOnly(hangingEditor, 'ends'), boundsFor: () => ({ eventsMax: 2 }) };
     const kinds = (await mutate(protocol)).mutants.map(({ outcome }) => outcome.kind);
     expect(kinds).toContain('caught');
     expect(kinds).not.toContain('cut off');

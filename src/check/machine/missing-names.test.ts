@@ -34,7 +34,7 @@ function checked(machine: AnyStateMachine) {
 
 test('a machine is explored with both results of each guard that it does not implement', () => {
   const { verdict, distinctStates, assumed } = checked(page);
-  expect([verdict, distinctStates]).toEqual(['holds', 4]);
+  expect([verdict, distinctStates]).toEqual(['no violation found', 4]);
   expect(assumed?.events).toEqual([
     { type: 'submit', 'isValid()': true, 'isOnline()': true },
     { type: 'submit', 'isValid()': true, 'isOnline()': false },

@@ -42,7 +42,7 @@ test('undeclared payloads are generated from what the machine reads', () => {
     { type: 'tag', item: { tags: ['item'] } },
   ]);
   // Two names and two lists of tags while editing, and the same lists with the new name at the end.
-  expect([verdict, distinctStates]).toEqual(['holds', 6]);
+  expect([verdict, distinctStates]).toEqual(['no violation found', 6]);
   const declared = checked(form, { events: machine?.assumed.events ?? [] });
   expect([declared.distinctStates, declared.machine?.assumed.events]).toEqual([6, []]);
 });
@@ -105,7 +105,7 @@ describe('payloads are found', () => {
       },
     });
     const { verdict, distinctStates, machine: found } = checked(machine);
-    expect([verdict, distinctStates]).toEqual(['holds', 15]);
+    expect([verdict, distinctStates]).toEqual(['no violation found', 15]);
     expect(found?.assumed.actors).toEqual({
       'invoke in loading': { error: [{ message: 'message' }] },
     });
@@ -197,7 +197,7 @@ describe('payloads are found', () => {
     });
     const { verdict, machine: found } = checked(queue);
     expect([verdict, found?.assumed.actors]).toEqual([
-      'holds',
+      'no violation found',
       { put: { done: [{ url: 'url' }] } },
     ]);
   });
@@ -233,7 +233,7 @@ describe('an actor outside the machine', () => {
       },
     } as never) as AnyStateMachine;
     const { verdict, distinctStates, machine: found, of } = checked(machine);
-    expect([verdict, distinctStates, of('neverTaken')]).toEqual(['holds', 6, []]);
+    expect([verdict, distinctStates, of('neverTaken')]).toEqual(['no violation found', 6, []]);
     expect(found?.assumed).toMatchObject({
       input,
       events: [{ type: 'ask', sender: { xstate$$type: 1, id: 'sender' } }],
@@ -259,7 +259,10 @@ test('the input has the methods that the machine calls', () => {
     context: ({ input }) => ({ name: input.storage?.get('name') ?? '' }),
   });
   const { verdict, machine: found } = checked(machine);
-  expect([verdict, found?.assumed.input]).toEqual(['holds', { storage: { get: { '()': 'get' } } }]);
+  expect([verdict, found?.assumed.input]).toEqual([
+    'no violation found',
+    { storage: { get: { '()': 'get' } } },
+  ]);
 });
 
 describe('an event has the fields', () => {

@@ -38,6 +38,8 @@ describe('checkSummary', () => {
       '  ✓ late  holds, although a violation was expected',
       '      always: nothing bad happens',
       '  - 1 property is expected to fail (--verbose)',
+      '  - Not tried: dropped messages, duplicated messages, losses of durable data,',
+      '    pauses, partitions.',
       'Holds, apart from the known weakness slow. Every reachable state was visited. A',
       'violation was expected and did not happen: late. It took 1.5 s.',
     ]);
