@@ -24,6 +24,7 @@ import { expectHolds } from '../../src/testing/index.ts';
 import { redlock } from '../../specs/redlock/spec.ts';
 import { timedStates } from '../searches/zones/small-protocols.ts';
 import { checkWithoutZones } from '../support/without-zones.ts';
+import { acceptedBounds, verdictOrOffer } from '../support/established.ts';
 
 type Given = { context: Record<string, number> };
 
@@ -182,12 +183,12 @@ describe('A bug that whole ticks miss is found', () => {
       done: {},
     };
     const constraint = (view: View) => !isIn('out')(view);
-    const { verdict } = checkWithoutZones(timedStates({ a }, { properties: { safe }, constraint }));
+    const inTicks = checkWithoutZones(timedStates({ a }, { properties: { safe }, constraint }));
     const withZones = checkSync(timedStates({ a }, { properties: { safe }, constraint }), {
       ...command,
       isBrief: true,
     } as CheckOptions);
-    expect([verdict, withZones.verdict]).toEqual(['holds in bounds', 'holds in bounds']);
+    expect([inTicks, withZones].map(verdictOrOffer)).toEqual(['offered', 'offered']);
   });
 });
 
@@ -308,23 +309,25 @@ describe('What exists only in whole ticks is no violation', () => {
 
   it.each<[string, Protocol, string]>([
     ['a cycle', renewing((ms) => ms >= 2700 && ms < 3000), 'holds'],
-    [
-      'a cycle without zones',
-      renewing((ms) => ms / 3000 > 0.8 && ms / 3000 < 0.9),
-      'holds in bounds',
-    ],
+    ['a cycle without zones', renewing((ms) => ms / 3000 > 0.8 && ms / 3000 < 0.9), 'offered'],
     [
       'a cycle beside a constraint',
       renewing((ms) => ms > 2400 && ms < 2600, {
         constraint: (view: View) => !view.process('b').matches('out'),
       }),
-      'holds in bounds',
+      'offered',
     ],
     ['an unreached goal', finishingAt(isNarrow, goal), 'holds'],
     ['an unreached goal without zones', finishingAt(within(byRatio), goal), 'holds'],
   ])('%s', (_, protocol, verdict) => {
-    expect(checkSync(protocol, command).verdict).toBe(verdict);
-    expect(checkSync(protocol).verdict).toBe(verdict);
+    expect(verdictOrOffer(checkSync(protocol, command))).toBe(verdict);
+    expect(verdictOrOffer(checkSync(protocol))).toBe(verdict);
+  });
+
+  it('nor is that cycle one within the offered bound', () => {
+    const protocol = renewing((ms) => ms / 3000 > 0.8 && ms / 3000 < 0.9);
+    const bounds = acceptedBounds(checkSync(protocol, command));
+    expect(checkSync(protocol, { ...command, ...bounds }).verdict).toBe('holds in bounds');
   });
 
   it.each<[string, Protocol]>([
@@ -363,7 +366,7 @@ describe('What exists only in whole ticks is no violation', () => {
 
   it('nor is a goal in a window of 60 ms', () => {
     const protocol = finishingAt((ms) => ms / 60_000 > 0.999 && ms / 60_000 < 1, goal);
-    expect(checkSync(protocol, command).verdict).toBe('unknown');
+    expect(verdictOrOffer(checkSync(protocol, command))).toBe('unknown');
   });
 
   it('but a goal that zones rule out is violated', () => {
@@ -412,7 +415,7 @@ describe('Samples of ages', () => {
     ['a trap', pollingUntil(isLate, { mayFinish })],
   ])('confirm nothing about %s that a later age ends, and the result shows it', (_, protocol) => {
     const result = checkSync(protocol, command);
-    expect(result.verdict).toBe('unknown');
+    expect(verdictOrOffer(result)).toBe('unknown');
     const [json] = checkJson(result, { spec: '', seconds: 0 }).properties;
     expect(json).toMatchObject({ trace: null, unconfirmed: { trace: expect.any(Object) } });
     expect(summaryOf(protocol)).toContain(`How ${json!.name} seems to be violated:`);
@@ -421,7 +424,10 @@ describe('Samples of ages', () => {
   it('leave a known weakness without effect on the verdict', () => {
     const protocol = pollingUntil(isLate, { finishes, safe: invariant('true', () => true) });
     const expectationsFor = () => ({ finishes: 'violated' as const });
-    expect(checkSync({ ...protocol, expectationsFor }, command).verdict).toBe('holds in bounds');
+    const result = checkSync({ ...protocol, expectationsFor }, command);
+    expect(verdictOrOffer(result)).toBe('offered');
+    const accepted = { ...command, ...acceptedBounds(result) };
+    expect(checkSync({ ...protocol, expectationsFor }, accepted).verdict).toBe('holds in bounds');
   });
 
   it.each([{ finishes }, { mayFinish }])(
@@ -462,19 +468,23 @@ describe('A result', () => {
       properties: [{ verdict: 'holds', scope: {} }],
     });
     expect(json(unfollowed)).toMatchObject({
-      verdict: 'holds in bounds',
-      aging: { verdict: 'holds in bounds' },
+      verdict: 'unknown',
+      acceptWith: ['--horizon', expect.any(String)],
+      aging: { verdict: 'unknown' },
       properties: [{ scope: { grid: { tickMs: 1000, untilMs: expect.any(Number) } } }],
     });
   });
 
   it('gives its scope, the reason and a next step, and names no search', () => {
     const lines = summaryOf(unfollowed, brief).split('\n');
-    expect(lines.slice(-2)).toEqual([
+    expect(lines.slice(-5)).toEqual([
       expect.stringMatching(
-        /^This is no proof, because `ms \/ 3(000|e3)` in scope.*\. For a proof, /,
+        /^Unknown: .* at every second of the first \d+ minutes.* no proof, because `ms \/ 3(000|e3)` in scope.*\. For a proof, /,
       ),
-      expect.stringMatching(/^Holds at every second of the first \d+ minutes \(1\.0 s\)\.$/),
+      expect.stringContaining('To accept this bound'),
+      expect.stringMatching(/^ {2}time: \{ .*, horizon: \d+ \},$/),
+      'Or pass:',
+      expect.stringMatching(/^ {2}--horizon \d+$/),
     ]);
     expect(summaryOf(finishingAt(never)).split('\n').at(-1)).toBe(
       'Holds at every millisecond (1.0 s).',

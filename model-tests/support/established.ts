@@ -1,4 +1,11 @@
-import { traceToJson, type CheckResult, type PropertyResult } from '#faultline';
+import { runInThisContext } from 'node:vm';
+import {
+  traceToJson,
+  type CheckOptions,
+  type CheckResult,
+  type PropertyResult,
+  type Verdict,
+} from '#faultline';
 
 /** Everything that a check establishes, with all traces. */
 export function established({
@@ -26,4 +33,20 @@ export function verdictInTicks(result: PropertyResult): PropertyResult['verdict'
   if (unconfirmed !== undefined) return 'violated';
   const isOnlyGrid = Object.keys(scope ?? {}).join() === 'grid';
   return isOnlyGrid && Object.keys(scope!.grid!).join() === 'tickMs' ? 'holds' : verdict;
+}
+
+/** A verdict, or `offered` if it is `unknown` only because Faultline has chosen the bound. */
+export type VerdictOrOffer = Verdict | 'offered';
+
+/** Tells the two kinds of `unknown` apart, for a check or a property. */
+export function verdictOrOffer(
+  result: Pick<CheckResult, 'verdict' | 'offer'> & Pick<PropertyResult, 'scope'>,
+): VerdictOrOffer {
+  const { verdict, offer, scope } = result;
+  return verdict === 'unknown' && (offer ?? scope) !== undefined ? 'offered' : verdict;
+}
+
+/** The options that accept the bound which a check has offered. The fields of its line are options, too. */
+export function acceptedBounds({ offer }: Pick<CheckResult, 'offer'>): CheckOptions {
+  return runInThisContext(`({ ${offer!.line} })`) as CheckOptions;
 }

@@ -17,6 +17,7 @@ import { assign, createMachine } from 'xstate';
 import { withProperties } from '../../../src/protocol/protocol.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 // For a longer run: `AGING_SEED=$RANDOM AGING_RUNS=500 npm run test:slow -- naive-checker/aging`.
 const seed = Number(process.env.AGING_SEED ?? 1);
@@ -233,7 +234,7 @@ describe('On random protocols that store, send, compare and subtract times', () 
       for (const [at, { name, kind, verdict, trace }] of aged.properties.entries()) {
         const other = bounded.properties[at]!;
         const about = `${name} in ${JSON.stringify(sketch)}`;
-        seen.push(`${name} ${verdict}`);
+        seen.push(`${name} ${verdictOrOffer(aged.properties[at]!)}`);
         if (other.verdict === 'violated') expect.soft(verdict, about).toBe('violated');
         if (trace === undefined) continue;
         const file = await traceFromJson(
@@ -251,7 +252,7 @@ describe('On random protocols that store, send, compare and subtract times', () 
     }
     expect(seen.filter((one) => one === 'aged').length).toBeGreaterThan(numRuns / 2);
     for (const name of ['apart', 'fresh', 'rises', 'ends', 'stops'])
-      expect(seen).toEqual(expect.arrayContaining([`${name} holds in bounds`, `${name} violated`]));
+      expect(seen).toEqual(expect.arrayContaining([`${name} offered`, `${name} violated`]));
   });
 
   const resending = sketches.map((sketch): Sketch => ({
@@ -277,14 +278,14 @@ describe('On random protocols that store, send, compare and subtract times', () 
       if (!hasAged(aged) || aged.covering === undefined) continue;
       const real = checkSync(protocol, { ...options, search: 'breadth-first', time: { horizon } });
       for (const [at, property] of aged.properties.entries()) {
-        const { verdict, trace } = property;
-        seen.add(verdict);
+        const { trace } = property;
+        seen.add(verdictOrOffer(property));
         if (trace === undefined)
           expect.soft(real.properties[at]!.verdict, JSON.stringify(sketch)).not.toBe('violated');
         else replayTrace(protocol, traceToJson(trace, { spec: 'aging', property }));
       }
     }
-    expect([...seen]).toEqual(expect.arrayContaining(['holds in bounds', 'violated']));
+    expect([...seen]).toEqual(expect.arrayContaining(['offered', 'violated']));
   });
 
   it(
@@ -317,9 +318,9 @@ describe('On random protocols that store, send, compare and subtract times', () 
     for (const sketch of sketches.filter(({ network }) => network.order !== 'set')) {
       const stamped = withAges(protocolOf(sketch, 'unread'));
       if (!hasAged(stamped)) continue;
-      // Aging tests samples of times, so it passes only in bounds.
+      // Aging tests samples of times, so it only offers a bound.
       const verdictsOf = ({ properties }: CheckResult) =>
-        properties.map(({ verdict }) => verdict.replace(' in bounds', ''));
+        properties.map((one) => verdictOrOffer(one).replace(/offered|holds in bounds/, 'holds'));
       expect
         .soft(verdictsOf(stamped), JSON.stringify(sketch))
         .toEqual(verdictsOf(checkSync(protocolOf(sketch, 'none'), options)));

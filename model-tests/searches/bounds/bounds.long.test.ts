@@ -24,8 +24,9 @@ import {
   staleCache,
 } from './protocols.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
-const verdictsOf = ({ properties }: CheckResult) => properties.map(({ verdict }) => verdict);
+const verdictsOf = ({ properties }: CheckResult) => properties.map(verdictOrOffer);
 const doubtsOf = (result: CheckResult) =>
   (checkJson(result, { spec: 'spec', seconds: 0 }).doubts ?? []).map(({ text }) => text).join(' ');
 const withOnly = (protocol: Protocol, name: string): Protocol => ({
@@ -43,7 +44,7 @@ async function command(id: string, ...flags: string[]) {
 }
 
 describe('A bound that Faultline chooses', () => {
-  it.each([false, true])('never passes a livelock that counts (clocks: %s)', (clocks) => {
+  it.each([false, true])('is never offered for a livelock that counts (clocks: %s)', (clocks) => {
     const result = checkSync(numberedAttempts, { parameters: { clocks } });
     expect(verdictsOf(result)).toEqual(['unknown', 'unknown', 'unknown']);
     for (const { cutOff } of result.properties)
@@ -56,7 +57,7 @@ describe('A bound that Faultline chooses', () => {
   ])('names a %s that only a longer run reaches', (surprise, says) => {
     // Zones would prove the property.
     const result = checkWithoutZones(lateSurprise, { parameters: { surprise } });
-    expect(result.verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(result)).toBe('offered');
     expect(doubtsOf(result)).toContain(says);
   });
 

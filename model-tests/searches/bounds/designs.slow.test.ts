@@ -1,7 +1,9 @@
 import { check } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { shortPollLongLease } from '../../../specs/examples/durations/short-poll-long-lease.ts';
+import { listBudgets } from '../../../src/protocol/budgets.ts';
 import { boundedDesigns, designs } from './growing-designs.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 describe('a check without eventsMax', () => {
   it.each([...designs, { protocol: shortPollLongLease }])(
@@ -13,12 +15,15 @@ describe('a check without eventsMax', () => {
 
   it.each(boundedDesigns)('ends with $verdict for the fixed $protocol.id', async (design) => {
     const options = { parameters: { fixed: true }, search: 'auto' } as const;
-    const { verdict, bound, model } = await check(design.protocol, options);
+    const result = await check(design.protocol, options);
+    const { bound, model, offer } = result;
     const { boundMin, budgetMin } = design;
-    expect([verdict, model.budgets === undefined]).toEqual([
+    expect([verdictOrOffer(result), model.budgets === undefined]).toEqual([
       design.verdict,
       boundMin !== undefined,
     ]);
-    expect(bound?.max).toBeGreaterThanOrEqual((boundMin ?? budgetMin)!);
+    const budgets = listBudgets(offer?.scope.budgets).map(({ max }) => max);
+    const reached = budgets.length > 0 ? Math.min(...budgets) : bound?.max;
+    expect(reached).toBeGreaterThanOrEqual((boundMin ?? budgetMin)!);
   });
 });

@@ -1,4 +1,4 @@
-import type { Protocol, Verdict } from '#faultline';
+import type { Protocol } from '#faultline';
 import { abp } from '../../../specs/examples/growing/abp.ts';
 import { watchedElection } from '../../../specs/examples/growing/election.ts';
 import { recurringJob } from '../../../specs/examples/growing/jobs.ts';
@@ -8,6 +8,7 @@ import { selectiveRepeat } from '../../../specs/examples/growing/selective-repea
 import { stalePromise } from '../../../specs/examples/growing/stale-promise.ts';
 import { calendarSync } from '../../../specs/examples/growing/sync.ts';
 import { walletTopup } from '../../../specs/examples/growing/topup.ts';
+import type { VerdictOrOffer } from '../../support/established.ts';
 
 /** A design whose ids or queues keep growing. It has a bug unless its parameter `fixed` is set. */
 interface Design {
@@ -25,15 +26,15 @@ export const provedDesigns: readonly Design[] = [
 
 /** The other designs, with the verdict on the fix, and the budget or else the bound that its check reaches by itself at least. */
 export const boundedDesigns: readonly (Design & {
-  verdict: Verdict;
+  verdict: VerdictOrOffer;
   budgetMin?: number;
   boundMin?: number;
 })[] = [
-  { protocol: abp, bugEvents: 5, verdict: 'holds in bounds', budgetMin: 10 },
-  { protocol: selectiveRepeat, bugEvents: 4, verdict: 'holds in bounds', budgetMin: 2 },
-  { protocol: retriedReadIndex, verdict: 'holds in bounds', boundMin: 4 },
-  { protocol: walletTopup, bugEvents: 4, verdict: 'holds in bounds', budgetMin: 4 },
-  { protocol: stalePromise, bugEvents: 1, verdict: 'holds in bounds', budgetMin: 2 },
+  { protocol: abp, bugEvents: 5, verdict: 'offered', budgetMin: 10 },
+  { protocol: selectiveRepeat, bugEvents: 4, verdict: 'offered', budgetMin: 2 },
+  { protocol: retriedReadIndex, verdict: 'offered', boundMin: 4 },
+  { protocol: walletTopup, bugEvents: 4, verdict: 'offered', budgetMin: 4 },
+  { protocol: stalePromise, bugEvents: 1, verdict: 'offered', budgetMin: 2 },
   { protocol: watchedElection, bugEvents: 1, verdict: 'unknown', boundMin: 2 },
 ];
 

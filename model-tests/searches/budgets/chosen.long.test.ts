@@ -15,33 +15,37 @@ async function command(id: string, ...flags: string[]) {
 describe('Budgets that Faultline chooses', () => {
   it('limit only the source of the growth', () => {
     const result = checkSync(orders, asCommand);
-    expect(result.verdict).toBe('holds in bounds');
+    expect(result.verdict).toBe('unknown');
     expect(budgetsIn(result)).toEqual({ user: { order: expect.any(Number) } });
     expect(budgetsIn(result)!.user!.order).toBeGreaterThanOrEqual(3);
-    expect(result.bound).toMatchObject({ max: budgetsIn(result)!.user!.order, isChosen: true });
+    expect(result.offer?.acceptWith).toEqual([
+      '--budget',
+      `user.order=${budgetsIn(result)!.user!.order}`,
+    ]);
     expect(result.climbed).not.toHaveLength(0);
   });
 
   it('limit two sources if one is not enough, with advice that works beside a parameter "budget"', async () => {
     const { code, text } = await command('two-logs');
-    expect(code).toBe(0);
+    expect(code).toBe(3);
     expect(text).toMatch(
-      /Holds with up to (\d+) × \w+ for each node and \1 × \w+ for each node \(/,
+      /found no violation with up to (\d+) × \w+ for each node and \1 × \w+ for each node, or in /,
     );
-    const advice = /To check more, pass (--option:budget \S+ --option:budget \S+=(\d+))\./.exec(
-      text,
-    )!;
-    const raised = await command('two-logs', ...advice[1]!.split(' '), '--json');
+    const advice = /Or pass: (--option:budget \S+ --option:budget \S+=(\d+))/.exec(text)!;
+    const accepted = await command('two-logs', ...advice[1]!.split(' '), '--json');
     const max = Number(advice[2]);
-    expect(budgetsIn(JSON.parse(raised.stdout) as CheckResult)).toEqual({
+    expect(accepted.code).toBe(0);
+    expect(budgetsIn(JSON.parse(accepted.stdout) as CheckResult)).toEqual({
       node: { read: max, write: max },
     });
   });
 
   it('cover every millisecond, and claim nothing about all ids', async () => {
     const { code, text } = await command('tickets');
-    expect(code).toBe(0);
-    expect(text).toMatch(/Holds at every millisecond, with up to \d+ × upload for each store \(/);
+    expect(code).toBe(3);
+    expect(text).toMatch(
+      /found no violation at every millisecond, with up to \d+ × upload for each store, or in /,
+    );
   });
 
   it('find a wait that is a millisecond too long', () => {
@@ -68,19 +72,19 @@ describe('Budgets that Faultline chooses', () => {
     ]);
   });
 
-  it("don't pass if the check is interrupted before the climb has ended", async () => {
+  it("aren't offered if the check is interrupted before the climb has ended", async () => {
     const signal = { aborted: false };
-    const { verdict, ending } = await check(orders, {
+    const { verdict, ending, offer } = await check(orders, {
       ...asCommand,
       signal,
       onProgress: ({ budget = 0 }) => (signal.aborted ||= budget > 2),
     });
-    expect([verdict, ending]).toEqual(['unknown', 'interrupted']);
+    expect([verdict, ending, offer]).toEqual(['unknown', 'interrupted', undefined]);
   });
 });
 
 describe('The budget of a timer in a timed model', () => {
-  it('passes once it outlasts the longest wait', () => {
+  it('is raised until it outlasts a short wait', () => {
     expect(budgetsIn(checkSync(readings, asCommand))!.sensor!['1000']).toBeGreaterThanOrEqual(10);
   });
 

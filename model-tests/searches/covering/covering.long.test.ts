@@ -33,6 +33,7 @@ import {
   sending,
   type Seen,
 } from './protocols.ts';
+import { acceptedBounds, verdictOrOffer } from '../../support/established.ts';
 
 const {
   invariant,
@@ -409,14 +410,22 @@ describe('If each message leads to new ones,', () => {
 describe('Liveness, deadlocks and traps with resends', () => {
   const done = eventually('the client finishes', isDone);
 
-  it('hold in bounds, with the bound in the verdict', () => {
+  it('get an offer of a bound on copies, and hold in bounds with it', () => {
     const properties = {
       once,
       done,
       free: deadlockFree('it goes on', { ends: isDone }),
       open: alwaysReachable('it can finish', isDone),
     };
-    const result = checked(protocolOf(idempotent, { properties: () => properties }));
+    const protocol = protocolOf(idempotent, { properties: () => properties });
+    const offered = checked(protocol);
+    expect(offered.properties.map(verdictOrOffer)).toEqual([
+      'holds',
+      'offered',
+      'offered',
+      'offered',
+    ]);
+    const result = checked(protocol, acceptedBounds(offered));
     const bound = result.properties[1]!.copiesMax!;
     expect(bound).toBeGreaterThanOrEqual(8);
     expect(result.properties.map(({ verdict }) => verdict)).toEqual([
@@ -493,7 +502,7 @@ describe('Liveness, deadlocks and traps with resends', () => {
     const result = checked(
       protocolOf({ ...idempotent, burst, counter }, { properties: () => ({ all }) }),
     );
-    expect(result.verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(result)).toBe('offered');
     expect(result.properties[0]!.copiesMax).toBeGreaterThanOrEqual(3);
   });
 });
@@ -551,10 +560,7 @@ describe('A bound on copies', () => {
     });
     expect(checked(protocol).properties).toMatchObject([
       { verdict: 'holds' },
-      {
-        verdict: 'unknown',
-        why: expect.stringContaining('states of the charts need more') as string,
-      },
+      { verdict: 'unknown', scope: { copies: expect.any(Number) as number } },
     ]);
   });
 
@@ -577,11 +583,11 @@ describe('A bound on copies', () => {
     const free = deadlockFree('it ends idle', {
       ends: holding((view) => view.process('server').matches('idle')),
     });
-    expect(
-      checked(
-        protocolOf({ client: pairs, server }, { network: deferred, properties: () => ({ free }) }),
-      ).verdict,
-    ).toBe('holds in bounds');
+    const protocol = protocolOf(
+      { client: pairs, server },
+      { network: deferred, properties: () => ({ free }) },
+    );
+    expect(checked(protocol, acceptedBounds(checked(protocol))).verdict).toBe('holds in bounds');
   });
 
   it('answers for unbounded copies of a single heartbeat', () => {
@@ -601,7 +607,7 @@ describe('A bound on copies', () => {
     );
     expect(
       checked(protocolOf({ beater, watcher }, { properties: () => ({ trusts }) })).properties,
-    ).toMatchObject([{ verdict: 'holds in bounds', copiesMax: 64 }]);
+    ).toMatchObject([{ verdict: 'unknown', scope: { copies: 64 }, copiesMax: 64 }]);
   });
 
   it('judges premises that read messages', () => {

@@ -1,4 +1,4 @@
-import { check, type CheckResult, type Verdict } from '#faultline';
+import { check, type CheckResult } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { bugs, type Case } from './bugs.ts';
 import { etcdReadIndex } from '../../../specs/examples/retries/etcd-read-index.ts';
@@ -10,9 +10,10 @@ import { raftCompactedAppend } from '../../../specs/examples/retries/raft-compac
 import { raftTwoTerms } from '../../../specs/examples/retries/raft-two-terms.ts';
 import { slotMigration } from '../../../specs/examples/retries/slots.ts';
 import { tokenAndHeartbeats } from '../../../specs/examples/retries/token-and-heartbeats.ts';
+import { verdictOrOffer, type VerdictOrOffer } from '../../support/established.ts';
 
 interface Fix extends Case {
-  readonly verdicts: Readonly<Record<string, Verdict>>;
+  readonly verdicts: Readonly<Record<string, VerdictOrOffer>>;
   readonly distinctStates: number;
   readonly covering: CheckResult['covering'];
 }
@@ -38,7 +39,7 @@ const fixes: readonly Fix[] = [
     title: "Redis's slot migration",
     protocol: slotMigration,
     options: fixed,
-    verdicts: { owned: 'holds', converges: 'holds in bounds' },
+    verdicts: { owned: 'holds', converges: 'offered' },
     distinctStates: 16,
     covering: { controls: 16, keepsMessages: false },
   },
@@ -78,7 +79,7 @@ const fixes: readonly Fix[] = [
     title: "Kafka's transactions",
     protocol: kafkaEndTxn,
     options: fixed,
-    verdicts: { noAbortedRead: 'holds', finishes: 'holds in bounds' },
+    verdicts: { noAbortedRead: 'holds', finishes: 'offered' },
     distinctStates: 9,
     covering: { controls: 9, keepsMessages: false },
   },
@@ -86,7 +87,7 @@ const fixes: readonly Fix[] = [
     title: 'Raft with a compacted log',
     protocol: raftCompactedAppend,
     options: fixed,
-    verdicts: { logMatching: 'holds', replicates: 'holds in bounds' },
+    verdicts: { logMatching: 'holds', replicates: 'offered' },
     distinctStates: 47,
     covering: { controls: 47, keepsMessages: false },
   },
@@ -101,7 +102,7 @@ describe('A check of a protocol that resends', () => {
     it(`proves ${fix.title}`, async () => {
       const { properties, distinctStates, covering } = await checkInTurns(fix);
       expect({
-        verdicts: Object.fromEntries(properties.map(({ name, verdict }) => [name, verdict])),
+        verdicts: Object.fromEntries(properties.map((one) => [one.name, verdictOrOffer(one)])),
         distinctStates,
         covering,
       }).toEqual({

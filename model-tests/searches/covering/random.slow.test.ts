@@ -226,14 +226,14 @@ it(
       const auto = runCheck(model, { keepGoing: true }, { search }) as CheckResult;
       const decided = auto.searches?.find(({ name }) => name === 'bounded')?.decided ?? [];
       for (const property of auto.properties.filter(({ name }) => decided.includes(name))) {
-        const { name, kind, trace, copiesMax = 3, verdict } = property;
+        const { name, kind, trace, copiesMax = 3, scope } = property;
         if (trace !== undefined) {
           const replayed = replayTrace(protocol, traceToJson(trace, { spec: 'random', property }));
           expect(replayed.cycle?.start).toBe(trace.cycle?.start);
           seen.cycles += Number(trace.cycle !== undefined);
           seen.traps += Number(kind === 'alwaysReachable');
         }
-        if (!verdict.startsWith('holds') || kind === 'alwaysReachable') continue;
+        if (scope === undefined || kind === 'alwaysReachable') continue;
         const constrained = {
           ...withCopiesMax(protocol, Math.min(copiesMax, 3)),
           properties: { [name]: protocol.properties[name]! },

@@ -1,6 +1,7 @@
 import { checkSync, defineProtocol, reply, role, send } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import { verdictOrOffer } from '../../support/established.ts';
 
 const time = { timeouts: 'timed', tick: 100, delayMax: 1 } as const;
 
@@ -111,7 +112,7 @@ describe('A search in ticks with a long delay', () => {
       }),
     });
     const result = checkSync(protocol, { search: 'auto' });
-    expect(result.verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(result)).toBe('offered');
   });
 
   it('ends without repeating a violation that zones have found', () => {
@@ -157,6 +158,6 @@ describe('The search up to the default horizon', () => {
       }),
     });
     const options = { search: 'auto', agesFirst: true, statesMax: 100_000_000 } as const;
-    expect(checkSync(protocol, options).verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(checkSync(protocol, options))).toBe('offered');
   });
 });

@@ -27,6 +27,7 @@ import type { View } from '../../../src/protocol/view.ts';
 import { expectHolds } from '../../../src/testing/index.ts';
 import { linkToTrace, traceOfLink } from '../../../src/traces/files/trace-link.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 type Given = { context: Record<string, number>; event: Record<string, number> };
 type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
@@ -276,7 +277,8 @@ describe('A call that reads more with an older time', () => {
       never((view) => age(view) >= 86_400_000 && isIn('broken', 'gate')(view)),
     );
     expect(checked(protocol)).toMatchObject({
-      verdict: 'holds in bounds',
+      verdict: 'unknown',
+      offer: { acceptWith: ['--sampled-after-ms', '0'] },
       aging: { exactAgeMs: 0 },
     });
   });
@@ -380,7 +382,7 @@ describe('A window of one tick between the thresholds of two times', () => {
   });
 
   it('is closed by a margin', () => {
-    expect(checked(granted(() => Date.now(), {}, 87_000)).verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(checked(granted(() => Date.now(), {}, 87_000)))).toBe('offered');
   });
 });
 
@@ -411,17 +413,19 @@ describe('A message with a time', () => {
   }
 
   it('does not starve while later ones are delivered', () => {
-    expect(checked(pinging('done')).verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(checked(pinging('done')))).toBe('offered');
   });
 
   it('starves at a process that keeps pausing, unless fairness is strong', () => {
     const fields = { faults: { pause: { max: 'unbounded', roles: ['server'] } } } as const;
     const verdicts = [weak, strong].map((fair) => {
       const fairness = [fair('deliver'), weak('timeout'), weak('resume'), strong('tick')];
-      const { verdict, properties } = checked(pinging('done', fields, fairness));
-      return properties[0]!.unconfirmed?.trace?.cycle === undefined ? verdict : 'has a cycle';
+      const result = checked(pinging('done', fields, fairness));
+      return result.properties[0]!.unconfirmed?.trace?.cycle === undefined
+        ? verdictOrOffer(result)
+        : 'has a cycle';
     });
-    expect(verdicts).toEqual(['has a cycle', 'holds in bounds']);
+    expect(verdicts).toEqual(['has a cycle', 'offered']);
   });
 
   it.each([
@@ -485,19 +489,19 @@ describe('A lease', () => {
     ['with pauses', { faults: { pause: { max: 1 } } }],
     ['whose request can be arbitrarily late', { time: { ...time, tick: 5000 } }],
   ])('holds for all time %s, unless a node trusts it for too long', (_, fields) => {
-    expect(checked(leasing({ fields })).verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(checked(leasing({ fields })))).toBe('offered');
     expect(checked(leasing({ fields, trustedMs: 20_000 })).verdict).toBe('violated');
   });
 
   it('needs a margin of twice the drift', () => {
     const fields = { faults: { drift: { ticks: 1, roles: ['node'] } } };
     expect(checked(leasing({ fields, trustedMs: 8000 })).verdict).toBe('violated');
-    expect(checked(leasing({ fields, trustedMs: 6000 })).verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(checked(leasing({ fields, trustedMs: 6000 })))).toBe('offered');
   });
 
   it('is checked with half the tick if it compares strictly', () => {
     expect(textOf(checked(leasing({ isStrict: true })))).toContain(
-      'Holds at every 2 seconds of the first',
+      'Unknown: a complete search found no violation at every 2 seconds of the first',
     );
     // With whole ticks, the row waits one tick longer than it says.
     const result = checked(leasing({ isStrict: true, trustedMs: 12_000 }));
@@ -579,7 +583,7 @@ const stuck = (kind: 'eventually' | 'deadlockFree' | 'alwaysReachable') =>
 
 describe('A behavior that never ends', () => {
   it('is judged on real cycles', () => {
-    expect(checked(polling(true)).verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(checked(polling(true)))).toBe('offered');
     const result = checkSync(polling(false));
     // One tick comes before the claim, and one is in the cycle. Nothing waits for the 20 seconds.
     expect([result.verdict, ticksIn(result)]).toEqual(['violated', 2]);
@@ -616,7 +620,7 @@ describe('A behavior that never ends', () => {
     const fixed = looking((given) => ageOf(given) >= 40_000, undefined, {
       properties: ({ deadlockFree }) => ({ ends: deadlockFree('p ends', { ends: isIn('z') }) }),
     });
-    expect(checked(fixed).verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(checked(fixed))).toBe('offered');
     expect(() => replayTrace(fixed, file)).toThrow('is not violated');
   });
 
@@ -643,8 +647,8 @@ describe('A step invariant', () => {
     );
 
   it('sees the clock advance in a tick, and no stored time change', () => {
-    expect(withStep((before, after) => since(after) >= since(before)).verdict).toBe(
-      'holds in bounds',
+    expect(verdictOrOffer(withStep((before, after) => since(after) >= since(before)))).toBe(
+      'offered',
     );
     expect(ticksIn(withStep((before, after) => after.now === before.now))).toBe(1);
     expect(
@@ -722,8 +726,8 @@ describe('Where times cannot age, the verdict names the horizon and the reason',
     expect(result.properties[0]!.scope).toEqual({
       grid: { tickMs: 1000, untilMs: 1000 * horizon },
     });
-    expect(textOf(result)).toContain(`This is no proof, because ${why}`);
-    expect(textOf(result)).toContain(`pass --horizon ${2 * horizon}.`);
+    expect(textOf(result)).toContain(`There is no proof, because ${why}`);
+    expect(result.offer?.acceptWith).toEqual(['--horizon', String(horizon)]);
   });
 
   it('and a longer horizon finds the bug', () => {

@@ -22,6 +22,7 @@ import { memoryNetwork, runProcess } from '../../../src/runtime/index.ts';
 import { expectConforms, expectRunsConform } from '../../../src/testing/index.ts';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 type Given = { context: MachineContext; event: AnyEventObject };
 type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
@@ -73,12 +74,12 @@ describe('The clock of a process', () => {
   const isLate = ({ context }: Given) => Date.now() > context.until + 1000;
 
   it.each<[string, CheckOptions['faults'], string]>([
-    ['no fault', {}, 'holds in bounds'],
-    ['drift', { drift: { ticks: 1 } }, 'holds in bounds'],
+    ['no fault', {}, 'offered'],
+    ['drift', { drift: { ticks: 1 } }, 'offered'],
     ['a pause', { pause: { max: 1 } }, 'violated'],
   ])('agrees with its timers after %s', (_, faults, late) => {
-    expect(checkWithoutZones(timed(isEarly), { faults }).verdict).toBe('holds in bounds');
-    expect(checkWithoutZones(timed(isLate), { faults }).verdict).toBe(late);
+    expect(verdictOrOffer(checkWithoutZones(timed(isEarly), { faults }))).toBe('offered');
+    expect(verdictOrOffer(checkWithoutZones(timed(isLate), { faults }))).toBe(late);
   });
 
   it('goes on while the process is down', () => {
