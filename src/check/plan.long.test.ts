@@ -234,7 +234,7 @@ describe('The verdict', () => {
         'it is large',
         ({ processes }) => (processes[0]!.context as { total: number }).total > 99,
       ),
-      'holds in bounds',
+      'no violation found',
     ],
   ])('on a machine at its limit of states, with %s', (_, rule, verdict) => {
     const protocol = { ...protocolOfMachine(endless), properties: { rule } };

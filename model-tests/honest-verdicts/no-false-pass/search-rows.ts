@@ -83,7 +83,10 @@ export const searchRows: Rows = {
       says(`check ${dirname(lampSpec('bare'))}`, 'no properties to check, 2 states', '1 checked.'),
     'a single machine has more states than the limit': async () => {
       const line = `check ${machine('counter', counter)} --states-max 20`;
-      expect(await jsonOf(line)).toMatchObject({ verdict: 'holds in bounds', ending: 'statesMax' });
+      expect(await jsonOf(line)).toMatchObject({
+        verdict: 'no violation found',
+        ending: 'statesMax',
+      });
       await says(`check ${machine('counter', counter)} --depth-max 5`, 'every path of up to');
       return says(line, 'Visited 20 states', 'every path of up to 18 events');
     },

@@ -47,7 +47,9 @@ Now break it:
     expect(rest[0]).toBe(`  ✓ oneBall    holds
       always: at most one ball is in the air
   ✓ allPlayed  reached in 1 step
-      reachable: every ball is played`);
+      reachable: every ball is played
+  - Not tried: dropped messages, duplicated messages, crashes, losses of durable
+    data, pauses, partitions.`);
     // 1 + 3 states for a single ball. Like TLC, the check counts the initial state as generated.
     expect(rest[1]).toMatch(/^4 distinct states, 4 generated, depth 4; /);
     expect(rest[1]).toMatch(/\nHolds\. Every reachable state was visited\.\n$/);
@@ -147,6 +149,7 @@ describe('faultline check --json', () => {
       faults: { crash: { roles: [], max: 0 } },
       time: { timeouts: 'nondeterministic' },
       verdict: 'holds',
+      untried: ['crashes', 'losses of durable data', 'pauses', 'partitions'],
       search: 'breadth-first',
       symmetry: 1,
       traces: 'shortest',

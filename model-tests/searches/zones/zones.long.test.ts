@@ -20,6 +20,7 @@ import type { Unsupported } from '../../../src/searches/zones/cases.ts';
 import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import { leaderElection } from '../../../specs/examples/leader-election.ts';
 import { counting, stamping } from './small-protocols.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 const load = async <Exports>(path: string) =>
   (await import(new URL(path, import.meta.url).href)) as Exports;
@@ -207,7 +208,7 @@ describe('A narrow window of ages', () => {
 describe('A check without a proof', () => {
   it('names the line, and keeps the verdict of the other searches', () => {
     const result = checkSync(stamping((stamp) => (Date.now() - stamp) % 7 === 8));
-    expect(result.verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(result)).toBe('offered');
     expect(textOf(result)).toMatch(
       /Zones prove nothing, because `\(Date.now\(\) - stamp\) % 7` in zones.long.test.ts:\d+ computes with a time\./,
     );

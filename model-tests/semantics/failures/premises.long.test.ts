@@ -18,6 +18,7 @@ import type { Property } from '../../../src/protocol/property.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { countsOf } from '../../compared-with/published-models/counts.ts';
 import { naiveCounts } from '../../compared-with/published-models/naive-search.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 const sender = createMachine({
   entry: [emit({ type: 'first', to: 'receiver' }), emit({ type: 'second', to: 'receiver' })],
@@ -40,7 +41,8 @@ function protocolWith(tested: Property, fields: object = {}) {
 /** The verdict on a property, or the reason why it isn't checked. */
 function outcomeOf(tested: Property, options: CheckOptions, fields?: object) {
   const { properties, model } = checkSync(protocolWith(tested, fields), options);
-  return properties.find(({ name }) => name === 'tested')?.verdict ?? model.ruledOut?.[0]?.why;
+  const result = properties.find(({ name }) => name === 'tested');
+  return result ? verdictOrOffer(result) : model.ruledOut?.[0]?.why;
 }
 
 const once = { max: 1 };
@@ -97,7 +99,7 @@ describe('unlessFault', () => {
       invariant('', holds, { unlessFault: ['drift'] }),
       invariant('', (view) => !isServed(view), { unlessFault: ['drift'] }),
     ].map((tested) => outcomeOf(tested, options));
-    expect(verdicts).toEqual(['violated', 'violated', 'holds in bounds', 'violated']);
+    expect(verdicts).toEqual(['violated', 'violated', 'offered', 'violated']);
   });
 
   it('applies to a monitor', () => {

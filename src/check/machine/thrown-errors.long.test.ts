@@ -241,7 +241,7 @@ test('an event of a callback has the same generated payload, so its error is not
     on: { move: { actions: assign({ step: ({ event }) => stepOf(event.direction) }) } },
   });
   const { verdict, of } = checked(robot);
-  expect([verdict, of('throws')]).toEqual(['holds', []]);
+  expect([verdict, of('throws')]).toEqual(['no violation found', []]);
   expect(of('mayThrow').map(({ names }) => names.join())).toContainEqual(
     expect.stringContaining('sends move'),
   );
@@ -305,6 +305,6 @@ describe('an action that expects another event', () => {
   });
 
   test('is not certain for a type that was guessed for a wildcard', () => {
-    expect(verdictOf({ on: { 'key.*': wrong } })).toEqual(['holds', 0, 1]);
+    expect(verdictOf({ on: { 'key.*': wrong } })).toEqual(['no violation found', 0, 1]);
   });
 });
