@@ -16,7 +16,7 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import type { AuditedOutcome } from './audit-outcome.ts';
 import { isDeclared } from './declared-bounds.ts';
 import { fixedSourcesOf } from './machine/machine-policy.ts';
-import { offerOf } from './offer.ts';
+import { boundOfferOf } from './offer.ts';
 import { ledgerOf, scopeOfSearch } from './outcome-entries.ts';
 import { whySkipping } from './hard-histories.ts';
 import { declaredIn, resultsFrom } from './ledger.ts';
@@ -95,7 +95,7 @@ function verdictAndOffer(
     ({ faults: _, ...scope }) => scope,
   );
   if (scopes.every((scope) => isDeclared(scope, declared))) return { verdict };
-  const offer = offerOf(outcome, scopes, declared);
+  const offer = boundOfferOf(outcome, scopes, declared);
   return { verdict: 'unknown', ...(offer && { offer }) };
 }
 

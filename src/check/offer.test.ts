@@ -5,7 +5,7 @@ import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { modelOf } from '../protocol/model.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
-import { offerOf } from './offer.ts';
+import { boundOfferOf } from './offer.ts';
 
 const model = modelOf(
   defineProtocol({
@@ -32,7 +32,7 @@ function goalAfter(...processes: readonly string[]): PropertyResult {
 describe('An offer', () => {
   it('has the lowest bound of each kind that a property needs', () => {
     const scopes = [adds(3), { ...adds(2), copies: 4 }];
-    expect(offerOf({ model, properties: [] }, scopes, declared)).toEqual({
+    expect(boundOfferOf({ model, properties: [] }, scopes, declared)).toEqual({
       scope: { ...adds(2), copies: 4 },
       line: "budgets: { writer: { 'log.add': 2 } }, copiesMax: 4,",
       acceptWith: ['--budget', 'writer.log.add=2', '--copies-max', '4'],
@@ -41,7 +41,7 @@ describe('An offer', () => {
 
   it('keeps all durations with a shorter tick', () => {
     const scopes = [{ grid: { tickMs: 25, untilMs: 800 } }];
-    expect(offerOf({ model, properties: [] }, scopes, declared)).toMatchObject({
+    expect(boundOfferOf({ model, properties: [] }, scopes, declared)).toMatchObject({
       line: "time: { timeouts: 'timed', tick: 25, delayMax: 4, horizon: 32 },",
       acceptWith: ['--tick', '25', '--delay-max', '4', '--horizon', '32'],
     });
@@ -49,11 +49,11 @@ describe('An offer', () => {
 
   it('is raised until it contains the witness of each goal', () => {
     const properties = [goalAfter('writer1', 'writer2', 'writer1', 'writer1')];
-    expect(offerOf({ model, properties }, [adds(2)], declared)).toMatchObject({
+    expect(boundOfferOf({ model, properties }, [adds(2)], declared)).toMatchObject({
       scope: adds(2),
       acceptWith: ['--budget', 'writer.log.add=3'],
       isRaised: true,
     });
-    expect(offerOf({ model, properties }, [adds(3)], declared)).not.toHaveProperty('isRaised');
+    expect(boundOfferOf({ model, properties }, [adds(3)], declared)).not.toHaveProperty('isRaised');
   });
 });

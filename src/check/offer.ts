@@ -41,12 +41,12 @@ interface Declaration {
  * @param declared - The bounds that the user has declared already.
  * @returns Undefined if no declaration would give a pass.
  */
-export function offerOf(
+export function boundOfferOf(
   { model, properties }: { readonly model: Model; readonly properties: readonly PropertyResult[] },
   scopes: readonly Scope[],
   declared: Scope,
 ): BoundOffer | undefined {
-  const scope = scopes.reduce(intersection);
+  const scope = scopes.reduce(intersectScopes);
   const witnesses = properties.flatMap(({ kind, trace }) => (showsWitness(kind) && trace) || []);
   const offered = witnesses.reduce(withRoomFor, scope);
   if (!canBeDeclared(model, offered, declared)) return undefined;
@@ -68,7 +68,7 @@ export function offerOf(
 }
 
 /** The runs that lie in two scopes. Of two ticks, it has the shorter one, which a property may need. */
-export function intersection(one: Scope, other: Scope): Scope {
+export function intersectScopes(one: Scope, other: Scope): Scope {
   const budgets = [...listBudgets(one.budgets), ...listBudgets(other.budgets)];
   const both = {
     ...one,

@@ -1,6 +1,6 @@
 /** The scope of a verdict in the user's terms, and why it is no proof. No search is named here. */
 import type { ExplainedCheck } from '../../check/explain.ts';
-import { intersection } from '../../check/offer.ts';
+import { intersectScopes } from '../../check/offer.ts';
 import type { PropertyResult, Scope } from '../../engine/verdict/verdict.ts';
 import { isZoneProperty } from '../../searches/zones/scope.ts';
 import { counted, grouped, onOneLine } from '../text-layout.ts';
@@ -24,7 +24,7 @@ export function commonScope({ properties }: Scoped): Scope | undefined {
   const scopes = properties.flatMap(({ verdict, scope }) =>
     (verdict === 'holds in bounds' || verdict === 'unknown') && scope !== undefined ? scope : [],
   );
-  return scopes.length === 0 ? undefined : scopes.reduce(intersection);
+  return scopes.length === 0 ? undefined : scopes.reduce(intersectScopes);
 }
 
 /** What follows "holds", such as `at every 125 ms of the first 10 minutes`. The caller words a limit on faults. */
