@@ -14,6 +14,7 @@ import { everySpec } from '../support/every-spec.ts';
 import { breakingIf, lateBugs, lateRetry, namedByTime, stamped, timed } from './late-bugs.ts';
 import { checkWithoutZones } from '../support/without-zones.ts';
 import type { AsyncCheckOptions } from '../../src/searches/options.ts';
+import { verdictOrOffer } from '../support/established.ts';
 
 const command = { search: 'auto', agesFirst: true } as const;
 
@@ -102,10 +103,6 @@ describe('A default horizon', () => {
       'The property fine waits for 300 ticks',
       timed({ p: stamped({ first: {} }), other }, isOverdue),
     ],
-    [
-      'of p waits for 60 ticks from tick 60 on',
-      timed({ p: stamped({ first: waiting('second'), second: waiting('broken') }), other }),
-    ],
   ])('passes nothing if a wait outlasts it: %s', async (says, protocol) => {
     // Otherwise, random runs find the violation.
     const result = checkWithoutZones(protocol, { search: 'breadth-first' }, ['climb']);
@@ -115,6 +112,17 @@ describe('A default horizon', () => {
     const verdictAt = async (horizon: number) =>
       (await check(protocol, { time: { horizon } })).verdict;
     expect([await verdictAt(8), await verdictAt(advised)]).toEqual(['holds in bounds', 'violated']);
+  });
+
+  it('passes nothing if two waits in a row outlast it', async () => {
+    const protocol = timed({
+      p: stamped({ first: waiting('second'), second: waiting('broken') }),
+      other,
+    });
+    const result = checkWithoutZones(protocol, { search: 'breadth-first' }, ['climb']);
+    expect([result.verdict, result.offer?.acceptWith]).toEqual(['unknown', ['--horizon', '100']]);
+    expect(textOf(result)).toContain('p: state broken, transition second.after.60000');
+    expect((await check(protocol, { time: { horizon: 120 } })).verdict).toBe('violated');
   });
 
   it('is outlasted by walks', async () => {
@@ -141,7 +149,9 @@ describe('A default horizon', () => {
   it.each([2, 7, 60, 3600])('does not take a period of %i ticks for a wait', async (ticks) => {
     const isOn = () => (Date.now() / 1000) % ticks < ticks / 2;
     const protocol = timed({ p: breakingIf(isOn) }, () => false);
-    expect((await check(protocol, { statesMax: 1000 })).verdict).toBe('holds in bounds');
+    const result = await check(protocol, { statesMax: 1000 });
+    expect(verdictOrOffer(result)).toBe('offered');
+    expect(textOf(result)).not.toContain('waits for');
   });
 
   it.each([12, 20])('is not needed for %i retries', async (tries) => {

@@ -98,11 +98,20 @@ for (const [name, text] of Object.entries(files)) {
   writeFileSync(join(folder, name), text);
 }
 
+/** These files are checked in another process, which needs real streams. */
+const checkedElsewhere = [
+  'function.ts',
+  'dice.ts',
+  'options.ts',
+  'needy.ts',
+  'hidden.ts',
+  'started.ts',
+  'inside.ts',
+  'partly/action.ts',
+];
+
 async function check(file: string) {
-  // A function that makes a machine is called in another process, which needs real streams.
-  const run = ['function.ts', 'dice.ts', 'options.ts', 'needy.ts'].includes(file)
-    ? faultline
-    : warmFaultline;
+  const run = checkedElsewhere.includes(file) ? faultline : warmFaultline;
   const { code, stdout, stderr } = await run(['check', file, '--verbose'], {
     cwd: folder,
   });

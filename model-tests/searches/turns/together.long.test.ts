@@ -11,6 +11,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckProgress } from '../../../src/engine/verdict/verdict.ts';
 import { program, run } from '../../interfaces/cli/support/faultline.ts';
 import { both, growing, large, livelock, retries } from './protocols.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 describe('A timestamp that nothing reads', () => {
   const crash = { max: 1, roles: ['shop'] };
@@ -33,8 +34,8 @@ describe('A timestamp that nothing reads', () => {
   });
 
   it('invents no livelock', async () => {
-    const { verdict } = await check(livelock, { parameters: { stamp: 'message', fixed: true } });
-    expect(verdict).toBe('holds in bounds');
+    const result = await check(livelock, { parameters: { stamp: 'message', fixed: true } });
+    expect(verdictOrOffer(result)).toBe('offered');
   });
 });
 

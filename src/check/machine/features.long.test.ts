@@ -131,7 +131,7 @@ test('each part of a machine in XState 5.33.4 can be checked', () => {
   const { machine, verdict } = checkSync(protocolOfMachine(everything), { statesMax: 30 });
   const { findings = [] } = machine ?? {};
   expect(findings.filter(({ kind }) => ['notExplored', 'throws'].includes(kind))).toEqual([]);
-  expect(verdict).toBe('holds in bounds');
+  expect(verdict).toBe('no violation found');
 });
 
 test('a machine that only runs others can be checked', () => {

@@ -125,7 +125,7 @@ test('a counter is explored up to a bound, and other findings are still reported
     },
   });
   const { verdict, of } = checked(machine, {}, 300);
-  expect(verdict).toBe('holds in bounds');
+  expect(verdict).toBe('no violation found');
   expect(of('grows').map(({ names }) => names)).toEqual([['count']]);
   expect(of('stuck')).toHaveLength(1);
   expect(of('unreachable')).toEqual([]);

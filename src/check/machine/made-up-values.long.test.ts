@@ -41,7 +41,10 @@ describe('a wildcard', () => {
     const sizes: Record<string, { size: number }> = {};
     const actions = assign(({ event }) => ({ size: sizes[event.type]!.size }));
     const { verdict, of } = checked(machineOf({ on: { '*': { target: 'done', actions } } }));
-    expect([verdict, of('mayThrow').map(({ severity }) => severity)]).toEqual(['holds', ['note']]);
+    expect([verdict, of('mayThrow').map(({ severity }) => severity)]).toEqual([
+      'no violation found',
+      ['note'],
+    ]);
   });
 });
 
