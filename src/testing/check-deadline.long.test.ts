@@ -52,18 +52,11 @@ describe('expectHolds in a test with a timeout', () => {
     );
   });
 
-  it('prints the budgets of a pass in one line', () => {
+  it('fails with the line that accepts the budgets which it has chosen', () => {
     giveTime(600_000, true);
-    const info = vi.spyOn(console, 'info').mockImplementation(() => {});
-    const max = expectHolds(counting(Infinity, 6)).model.budgets!.counter!.add!;
-    expect(info.mock.calls).toEqual([
-      [
-        expect.stringMatching(
-          `^"counters" holds with up to ${max} × add for each counter\\..* took .count. of counter to .*$`,
-        ),
-      ],
-    ]);
-    info.mockRestore();
+    expect(() => expectHolds(counting(Infinity, 6))).toThrow(
+      /took\s+.count.\s+of\s+counter\s+to.*\n +budgets: \{ counter: \{ add: \d+ \} \},\n/s,
+    );
   });
 
   it('goes on with a finite model where a late test passes', () => {

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckJson } from '../../../src/report/formats/check-json.ts';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
 
 async function check(line: string) {
@@ -59,16 +58,9 @@ describe('A design with a threshold', () => {
     ['replica-snapshot.js', 1],
     ['usage-meter.js', 1],
     ['wal-segments.js', 1],
-  ])(
-    '%s exits with %i, and has a proof or a bound to accept once it is fixed',
-    async (spec, code) => {
-      expect((await check(spec)).code).toBe(code);
-      const { verdict, acceptWith } = JSON.parse(
-        (await check(`${spec} --fixed --json`)).lines.join(''),
-      ) as CheckJson;
-      expect(acceptWith === undefined ? verdict : 'offered').toMatch(/^(holds|offered)/);
-    },
-  );
+  ])('%s exits with %i, and passes once it is fixed', async (spec, code) => {
+    expect([(await check(spec)).code, (await check(`${spec} --fixed`)).code]).toEqual([code, 0]);
+  });
 });
 
 describe('A bug in the last attempt, beside a list that keeps growing,', () => {

@@ -98,7 +98,7 @@ describe('In a model without an end', () => {
     const report =
       "data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))";
     const spec = 'model-tests/searches/turns/protocols.ts#growing';
-    const { code, stderr } = await run([
+    const { code, stdout, stderr } = await run([
       program[0],
       '--import',
       report,
@@ -109,7 +109,7 @@ describe('In a model without an end', () => {
       '--memory-max',
       '100',
     ]);
-    expect(code).toBe(0);
+    expect([code, stdout]).toEqual([3, expect.stringContaining('To accept this bound')]);
     expect(Number(/peak (\d+)/.exec(stderr)![1]) / 1024).toBeLessThan(1.2 * 100 + 350);
   });
 });

@@ -79,7 +79,7 @@ it('The lab says that it only samples times, and names the command', async () =>
   const protocol = stamping(isInWindow);
   const settings = settingsFor('x', undefined);
   const checked = await checkModel(protocol, settings, usualSearch, {});
-  expect(verdictText(checked)).toBe('holds in bounds, at sampled times');
+  expect(verdictText(checked)).toBe('unknown: no violation at sampled times');
   expect(unviolatedText(checked)).toContain('npx faultline check');
   expect(await findAnswer(protocol, settings, usualSearch)).toMatchObject({
     leftOut: 'times',

@@ -1,6 +1,7 @@
 import { checkSync, checkText, defineProtocol, plainPalette, role } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import { verdictOrOffer } from '../../support/established.ts';
 
 interface Journal {
   /** When each entry was written. */
@@ -81,12 +82,12 @@ describe('Zones in a timed model whose list grows', () => {
     expect(searches?.find(({ name }) => name === 'zones')?.decided).toEqual(['safe']);
   });
 
-  it('pass within a budget, at every millisecond', () => {
+  it('get an offer of a budget, at every millisecond', () => {
     const result = checkSync(
       journal(({ flushes }) => flushes < 0),
       asCommand,
     );
-    expect(result.verdict).toBe('holds in bounds');
+    expect(verdictOrOffer(result)).toBe('offered');
     expect(result.properties[0]!.scope).toEqual({
       budgets: { node: { write: expect.any(Number) } },
     });

@@ -278,7 +278,7 @@ describe('A call that reads more with an older time', () => {
     );
     expect(checked(protocol)).toMatchObject({
       verdict: 'unknown',
-      offer: { acceptWith: ['--sampled-after-ms', '0'] },
+      offer: { scope: { grid: { tickMs: 1000 } } },
       aging: { exactAgeMs: 0 },
     });
   });

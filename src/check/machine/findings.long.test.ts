@@ -79,7 +79,7 @@ test('answers of an invoked promise are generated, and a missing onError is foun
     },
   });
   const { verdict, distinctStates, machine: found, of } = checked(machine);
-  expect([verdict, distinctStates]).toEqual(['holds', 2]);
+  expect([verdict, distinctStates]).toEqual(['no violation found', 2]);
   expect(found?.assumed.actors).toEqual({
     'invoke in loading': { done: [{ user: { name: 'name' } }] },
   });
