@@ -18,6 +18,7 @@ import { linkIn } from '../../../src/traces/files/link.ts';
 import { linkTextTo, traceOfLink } from '../../../src/traces/files/trace-link.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
 import { marginLease, quorumLease } from './wrong-clocks.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 const roles = ['node'];
 const auto = { search: 'auto', agesFirst: true } as const;
@@ -31,9 +32,13 @@ describe.each([
     ['one clock that is two ticks ahead', (errors: number) => marginLease(1000, faults(2, errors))],
   ])('counts %s as two errors', (_, lease) => {
     it.each([
-      { errors: 1, verdict: 'holds in bounds', walked: 'no violation found' },
-      { errors: 2, verdict: 'violated', walked: 'violated' },
-    ])('with a budget of $errors', ({ errors, verdict, walked }) => {
+      {
+        errors: 1,
+        verdicts: ['offered', 'offered', 'holds in bounds'],
+        walked: 'no violation found',
+      },
+      { errors: 2, verdicts: ['violated', 'violated', 'violated'], walked: 'violated' },
+    ])('with a budget of $errors', ({ errors, verdicts, walked }) => {
       const protocol = lease(errors);
       const inTicks = { search: 'breadth-first', time: { horizon: 6 } } as const;
       const results = [
@@ -41,9 +46,7 @@ describe.each([
         checkWithoutZones(protocol, auto),
         checkWithoutZones(protocol, inTicks),
       ];
-      expect(results.map(({ properties }) => properties[0]!.verdict)).toEqual(
-        results.map(() => verdict),
-      );
+      expect(results.map(verdictOrOffer)).toEqual(verdicts);
       expect(walkSync(protocol).properties[0]!.verdict).toBe(walked);
     });
   });
