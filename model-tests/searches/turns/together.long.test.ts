@@ -94,7 +94,10 @@ describe('In a model without an end', () => {
     expect([...names]).toEqual(expect.arrayContaining(['cheapest', 'climb', 'plain', 'walks']));
   });
 
-  it.each(['--ids', '--no-ids'])('the command stays within its memory: %s', async (flag) => {
+  it.each([
+    ['--ids', 0, 'Holds for every id'],
+    ['--no-ids', 3, 'To accept this bound'],
+  ])('the command stays within its memory: %s', async (flag, expected, says) => {
     const report =
       "data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))";
     const spec = 'model-tests/searches/turns/protocols.ts#growing';
@@ -109,7 +112,7 @@ describe('In a model without an end', () => {
       '--memory-max',
       '100',
     ]);
-    expect([code, stdout]).toEqual([3, expect.stringContaining('To accept this bound')]);
+    expect([code, stdout]).toEqual([expected, expect.stringContaining(says)]);
     expect(Number(/peak (\d+)/.exec(stderr)![1]) / 1024).toBeLessThan(1.2 * 100 + 350);
   });
 });
