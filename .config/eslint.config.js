@@ -179,7 +179,7 @@ const pureHelpers = [
   ...['milestoneProperty', 'milestoneText', 'mutationEntry', 'mutationName', 'SpecError'],
   ...['areOverlapping', 'changesBetween', 'distinctParts', 'endOf', 'startInputs', 'stepsOf'],
   ...['traceFileOf', 'trafficKey', 'copiesAddedPerRound', 'whyMessagesHinder', 'withoutWords'],
-  ...['actionType', 'roleOf', 'hasLongerRuns', 'isCutShort', 'hasChosenBudgets', 'isZoneProperty'],
+  ...['actionType', 'roleOf', 'hasLongerRuns', 'isCutShort', 'intersectScopes', 'isZoneProperty'],
 ];
 
 /** The getters of a `Step` that run its model. */
