@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { top } from '../../interfaces/cli/support/built.ts';
+import { faultline } from '../../interfaces/cli/support/faultline.ts';
 import { warmFaultline } from '../../interfaces/cli/support/warm.ts';
 
 /** How a row ends: with the exit code of a command, as a test does, or with an answer of the lab. */
@@ -39,7 +40,7 @@ export function written(name: string, content: string | Uint8Array): string {
  * @returns The exit code.
  */
 export async function says(line: string, ...texts: readonly string[]): Promise<Ending> {
-  const { code, stdout, stderr } = await warmFaultline(line.split(' '));
+  const { code, stdout, stderr } = await outcomeOf(line.split(' '));
   const output = `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
   for (const text of texts) expect(output).toContain(text);
   return code;
@@ -47,7 +48,14 @@ export async function says(line: string, ...texts: readonly string[]): Promise<E
 
 /** Runs a command line with `--json`, and returns what it prints. */
 export async function jsonOf(line: string): Promise<unknown> {
-  return JSON.parse((await warmFaultline([...line.split(' '), '--json'])).stdout);
+  return JSON.parse((await outcomeOf([...line.split(' '), '--json'])).stdout);
+}
+
+/** The file of a single machine may be checked in another process, which needs real streams. */
+function outcomeOf(words: readonly string[]) {
+  return words.some((word) => word.endsWith('/machine.ts'))
+    ? faultline(words)
+    : warmFaultline(words);
 }
 
 /** Expects a test helper to fail with this text. */
