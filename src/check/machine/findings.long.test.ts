@@ -79,7 +79,7 @@ test('answers of an invoked promise are generated, and a missing onError is foun
     },
   });
   const { verdict, distinctStates, machine: found, of } = checked(machine);
-  expect([verdict, distinctStates]).toEqual(['holds', 2]);
+  expect([verdict, distinctStates]).toEqual(['no violation found', 2]);
   expect(found?.assumed.actors).toEqual({
     'invoke in loading': { done: [{ user: { name: 'name' } }] },
   });
@@ -125,7 +125,7 @@ test('a counter is explored up to a bound, and other findings are still reported
     },
   });
   const { verdict, of } = checked(machine, {}, 300);
-  expect(verdict).toBe('holds in bounds');
+  expect(verdict).toBe('no violation found');
   expect(of('grows').map(({ names }) => names)).toEqual([['count']]);
   expect(of('stuck')).toHaveLength(1);
   expect(of('unreachable')).toEqual([]);
