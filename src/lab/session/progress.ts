@@ -3,7 +3,7 @@ import { homeworkToJson } from '../../traces/lessons/homework.ts';
 import type { Homework, LessonWork, StageWork } from '../../traces/lessons/read-homework.ts';
 
 /** Everything that a student takes to another computer. */
-export interface Progress extends Homework {
+export interface SavedProgress extends Homework {
   /** The ids of the completed lessons. */
   readonly done: readonly string[];
 }
@@ -11,7 +11,7 @@ export interface Progress extends Homework {
 const format = 'faultline-progress';
 
 /** Writes progress as a file. The homework keeps its check digits, so editing it here is no easier than in its own file. */
-export function progressToJson({ done, ...work }: Progress): string {
+export function progressToJson({ done, ...work }: SavedProgress): string {
   const homework: unknown = JSON.parse(homeworkToJson(work));
   return JSON.stringify({ format, done, homework }, undefined, 2);
 }
@@ -22,7 +22,7 @@ export function progressToJson({ done, ...work }: Progress): string {
  * @returns Undefined if it is neither.
  * @throws FaultlineError `FL506` if the homework is incomplete or was edited.
  */
-export async function progressFromJson(text: string): Promise<Progress | undefined> {
+export async function progressFromJson(text: string): Promise<SavedProgress | undefined> {
   const file = parsedObject(text);
   if (file?.format === 'faultline-homework') return { ...(await readHomework(file)), done: [] };
   if (file?.format !== format || !isTexts(file.done)) return undefined;

@@ -2,7 +2,7 @@
 import { computed, signal } from '@preact/signals';
 import { checkDigits } from '../../traces/files/check-digits.ts';
 import type { LessonWork, StageWork } from '../../traces/lessons/read-homework.ts';
-import { mergeWork, readStoredWork, type Progress } from '../session/progress.ts';
+import { mergeWork, readStoredWork, type SavedProgress } from '../session/progress.ts';
 import { storedValue, storeValue } from './page.ts';
 
 /** How a value is stored as text. A missing value is the empty text. */
@@ -77,7 +77,7 @@ const work = new SharedValue<LessonWork>('work', { read: readStoredWork, write: 
 const name = new SharedValue<string>('name', { read: (value) => ({ value }), write: String });
 
 /** The reader's progress. */
-export const progress = computed<Progress>(() => ({
+export const progress = computed<SavedProgress>(() => ({
   done: done.value,
   name: name.value,
   lessons: work.value,
@@ -120,7 +120,7 @@ export function recordWork(
 }
 
 /** Adds the progress of a file. It removes nothing. */
-export function addProgress(loaded: Progress): void {
+export function addProgress(loaded: SavedProgress): void {
   const isNameFree = name.value.trim() === '' || !hasHomework.value;
   if (isNameFree && loaded.name !== '') setStudentName(loaded.name);
   rememberLessons(loaded.done);

@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { counted } from '../../report/text-layout.ts';
 import { homeworkToJson } from '../../traces/lessons/homework.ts';
-import { progressFromJson, progressToJson, type Progress } from '../session/progress.ts';
+import { progressFromJson, progressToJson, type SavedProgress } from '../session/progress.ts';
 import { notices, problemOf } from '../state/page.ts';
 import {
   addProgress,
@@ -84,7 +84,7 @@ async function load(file: File, lessons: readonly string[]): Promise<void> {
 }
 
 /** The answers of two students can't be separated again. */
-function confirmOtherName(loaded: Progress): boolean {
+function confirmOtherName(loaded: SavedProgress): boolean {
   const own = progress.value.name.trim();
   const other = loaded.name.trim();
   if (!hasHomework.value || other === '' || other === own) return true;
