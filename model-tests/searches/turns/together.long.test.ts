@@ -11,6 +11,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckProgress } from '../../../src/engine/verdict/verdict.ts';
 import { program, run } from '../../interfaces/cli/support/faultline.ts';
 import { both, growing, large, livelock, retries } from './protocols.ts';
+import { verdictOrOffer } from '../../support/established.ts';
 
 describe('A timestamp that nothing reads', () => {
   const crash = { max: 1, roles: ['shop'] };
@@ -33,8 +34,8 @@ describe('A timestamp that nothing reads', () => {
   });
 
   it('invents no livelock', async () => {
-    const { verdict } = await check(livelock, { parameters: { stamp: 'message', fixed: true } });
-    expect(verdict).toBe('holds in bounds');
+    const result = await check(livelock, { parameters: { stamp: 'message', fixed: true } });
+    expect(verdictOrOffer(result)).toBe('offered');
   });
 });
 
@@ -93,11 +94,14 @@ describe('In a model without an end', () => {
     expect([...names]).toEqual(expect.arrayContaining(['cheapest', 'climb', 'plain', 'walks']));
   });
 
-  it.each(['--ids', '--no-ids'])('the command stays within its memory: %s', async (flag) => {
+  it.each([
+    ['--ids', 0, 'Holds for every id'],
+    ['--no-ids', 3, 'To accept this bound'],
+  ])('the command stays within its memory: %s', async (flag, expected, says) => {
     const report =
       "data:text/javascript,process.on('exit', () => console.error('peak', process.resourceUsage().maxRSS))";
     const spec = 'model-tests/searches/turns/protocols.ts#growing';
-    const { code, stderr } = await run([
+    const { code, stdout, stderr } = await run([
       program[0],
       '--import',
       report,
@@ -108,7 +112,7 @@ describe('In a model without an end', () => {
       '--memory-max',
       '100',
     ]);
-    expect(code).toBe(0);
+    expect([code, stdout]).toEqual([expected, expect.stringContaining(says)]);
     expect(Number(/peak (\d+)/.exec(stderr)![1]) / 1024).toBeLessThan(1.2 * 100 + 350);
   });
 });
