@@ -272,7 +272,7 @@ describe('the headline', () => {
     };
     expect(await answerWith()).toMatchObject({
       word: 'Not known yet',
-      line: 'No violation at every second of the first 2 minutes, without failures.',
+      line: 'No violation at sampled times: at every second of the first 2 minutes, without failures.',
       leftOut: 'times',
       accept: {
         line: "time: { timeouts: 'timed', tick: 1000, horizon: 128 },",

@@ -172,7 +172,8 @@ function offerAmong(
   const bounded = [whole, ...others].find(({ checked }) => checked.chosen !== undefined);
   if (bounded?.checked.chosen === undefined) return undefined;
   const { scope, beyond, accept } = bounded.checked.chosen;
-  const line = `No violation ${scope}, ${settingText(bounded.model)}.${beyond}`;
+  const when = bounded.checked.leftOut === 'times' ? ' at sampled times:' : '';
+  const line = `No violation${when} ${scope}, ${settingText(bounded.model)}.${beyond}`;
   // The model on the page needs no bound if only a further failure does.
   return bounded === whole ? { line, accept } : { line };
 }

@@ -255,10 +255,11 @@ type Judged = { readonly verdict: Verdict };
 export function verdictText({
   verdict,
   leftOut,
-  isCovered = false,
+  chosen,
+  isCovered = chosen !== undefined,
   properties = [],
 }: Judged &
-  Pick<CheckedModel, 'leftOut'> &
+  Pick<CheckedModel, 'leftOut' | 'chosen'> &
   Pick<CheckedProperty, 'isCovered'> & { properties?: readonly Judged[] }) {
   if (isCovered)
     return `unknown: no violation ${leftOut === 'times' ? 'at sampled times' : 'in bounds'}`;
