@@ -47,7 +47,9 @@ export function boundOfferOf(
   declared: Scope,
 ): BoundOffer | undefined {
   const scope = scopes.reduce(intersectScopes);
-  const witnesses = properties.flatMap(({ kind, trace }) => (showsWitness(kind) && trace) || []);
+  const witnesses = properties
+    .filter(({ kind }) => showsWitness(kind))
+    .flatMap(({ trace }) => trace ?? []);
   const offered = witnesses.reduce(withRoomFor, scope);
   if (!canBeDeclared(model, offered, declared)) return undefined;
   const parts = [
