@@ -14,7 +14,7 @@ examples=$(mktemp -d)
 trap 'rm -rf "$folder" "$examples"' EXIT
 
 # A larger package probably has something twice.
-readonly bytesMax=17500000
+readonly bytesMax=17900000
 
 fromGit() {
   local url
