@@ -153,7 +153,7 @@ export class BudgetedChecks implements SlicedSearch {
         reached: once(() => exercisedTransitions(outcome)),
         nextWork: this.work - this.#shortRunsWork + nextWork,
       };
-      isDoubling &&= lastWork === undefined || isCheapRise(lastWork, work);
+      isDoubling &&= isCheapRise(lastWork, work);
       max += isDoubling ? max : Math.ceil(max / 4);
       lastWork = work;
       if (outcome.constrainedStates === 0) return ending;
@@ -272,7 +272,8 @@ export class BudgetedChecks implements SlicedSearch {
   }
 }
 
-function isCheapRise(lastWork: number, work: number): boolean {
+function isCheapRise(lastWork: number | undefined, work: number): boolean {
+  if (lastWork === undefined) return true;
   return work - setupWork <= cheapFactor * (lastWork - setupWork);
 }
 

@@ -65,12 +65,7 @@ export async function findSpec(
   if (!/[.\\/]/.test(spec)) return bundled(spec);
   const { path, id } = splitSpec(spec);
   const exports = await importExports(path).catch((error: unknown) => partOf(path, error));
-  const notes =
-    typeof surroundings !== 'function'
-      ? surroundings
-      : hasProtocol(exports, id)
-        ? {}
-        : await surroundings();
+  const notes = await notesFrom(surroundings, hasProtocol(exports, id));
   // Making a machine may leave a rejected promise, so nothing is awaited until errors are settled.
   const interference =
     extensionOf(path) === '.json' ? undefined : await import('./interference.ts');
@@ -123,6 +118,15 @@ export async function findSpec(
   });
   await variables.requireNone();
   return { ...found, variables };
+}
+
+/** A protocol declares its own events, so its notes aren't read. */
+async function notesFrom(
+  surroundings: MachineNotes | (() => Promise<MachineNotes>),
+  isProtocol: boolean,
+): Promise<MachineNotes> {
+  if (typeof surroundings !== 'function') return surroundings;
+  return isProtocol ? {} : surroundings();
 }
 
 /** The same machine with generated values of its declared types. The compiler is loaded only if values or event types were generated. */

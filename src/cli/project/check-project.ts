@@ -240,9 +240,13 @@ function resultText(check: CheckJson): string {
   const scope = { ...(grid && { grid }), ...(budgets && { budgets }) };
   const moments = (grid ?? budgets) ? `, ${scopeText({ ...check, model: check }, scope)}` : '';
   const size = check.bound ? runsText(check.bound) : counted(distinctStates, 'state');
-  const untried = check.untried?.length ? `. Not tried: ${check.untried.join(', ')}` : '';
-  const accept = check.acceptWith ? `. To accept this bound: ${optionsText(check.acceptWith)}` : '';
-  return `${verdict}${names}${moments}${covered}, ${size}${doubts}${untried}${accept}`;
+  return `${verdict}${names}${moments}${covered}, ${size}${doubts}${leftOutText(check)}`;
+}
+
+/** The faults that a check didn't try, and the bound that it offers. */
+function leftOutText({ untried = [], acceptWith }: CheckJson): string {
+  const faults = untried.length > 0 ? `. Not tried: ${untried.join(', ')}` : '';
+  return faults + (acceptWith ? `. To accept this bound: ${optionsText(acceptWith)}` : '');
 }
 
 function lastLines(lines: readonly ProjectEntry[]): string {
