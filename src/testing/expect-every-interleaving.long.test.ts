@@ -164,7 +164,7 @@ describe('expectEveryInterleaving', () => {
     expect(imported.get).toBe(get);
   });
 
-  it('kills a task: neither catch nor finally runs, and its connection closes', async () => {
+  it('kills a task: neither catch nor finally runs, and a fake stays open', async () => {
     const closed: unknown[] = [];
     const after: string[] = [];
     const { message } = await failureOf(
@@ -195,9 +195,9 @@ describe('expectEveryInterleaving', () => {
       '  2  ● save order',
       '  3  ✗ killed',
     ]);
-    expect(closed).toContain(true);
+    expect(closed).not.toContain(true);
     // Only the schedules without a kill came to it.
-    expect(after).toHaveLength(closed.filter((isBroken) => isBroken !== true).length);
+    expect(after).toHaveLength(closed.length);
   });
 
   it('restarts a killed task, loses replies and delivers twice', async () => {

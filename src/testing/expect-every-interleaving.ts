@@ -14,8 +14,8 @@ import { currentTimeout, longerTime, withinTimeout, type TestTimeout } from './t
 /** The options of {@link expectEveryInterleaving}. Each failure is tried at every step, in every schedule. */
 export interface InterleavingOptions {
   /**
-   * How many tasks are killed, as by `kill -9`: their transactions roll back, and nothing that they do afterwards reaches a
-   * server or a wrapped client. Default: 0.
+   * How many tasks are killed, as by `kill -9`: their real connections close, and nothing that they do afterwards reaches a
+   * server or a wrapped client. A fake stays as it is, unless it uses `onKill`. Default: 0.
    */
   readonly kills?: number;
   /** How many requests or calls take effect and then fail with `ECONNRESET`. Default: 0. */

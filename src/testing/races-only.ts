@@ -1,5 +1,8 @@
 import { expectEveryInterleaving, InterleavingError } from './expect-every-interleaving.ts';
 import type * as testing from './index.ts';
+import { wrapBeforeLibraries } from './programs/globals.ts';
+
+wrapBeforeLibraries();
 
 /** `faultline/testing` in a project without XState. Tests of races work, and the rest says what to install. */
 export const racesOnly = {

@@ -4,6 +4,7 @@ import crypto from 'node:crypto';
 import dgram from 'node:dgram';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
 import { performance as nodePerformance } from 'node:perf_hooks';
 import { types } from 'node:util';
 import zlib from 'node:zlib';
@@ -59,7 +60,38 @@ export type Override = readonly [
     real: (...given: unknown[]) => unknown,
     self: unknown,
   ) => unknown,
+  /** What the clock of a race test shows, given a function that reads the real one. */
+  inSchedule?: (clock: ScheduleClock, real: () => never, given: unknown[]) => unknown,
 ];
+
+/** The clock of the schedule that a race test runs. */
+export interface ScheduleClock {
+  /** The date in milliseconds. */
+  readonly now: () => number;
+  /** How far stopwatches, such as `performance.now()`, are ahead of real time. */
+  readonly aheadMs: () => number;
+}
+
+let scheduleClock: ScheduleClock | undefined;
+
+/** Makes the wrapped clocks follow a schedule, also those that a module has saved. Undefined ends this. */
+export function followSchedule(clock: ScheduleClock | undefined): void {
+  scheduleClock = clock;
+}
+
+/** Reads a wrapped clock as if no schedule ran. */
+export function readRealClock(read: () => number): number {
+  const clock = scheduleClock;
+  scheduleClock = undefined;
+  try {
+    return read();
+  } finally {
+    scheduleClock = clock;
+  }
+}
+
+/** The `Date.now` that a module has got if it was loaded before this one. No wrapper sees its calls. */
+export const unwrappedDateNow: object = Date.now;
 
 const wrappers = new WeakSet<object>();
 /** Jest loads this module again for each test file. By this key, a new wrapper replaces the old one. */
@@ -76,7 +108,8 @@ export function wrapFunctions(overrides: readonly Override[]): () => void {
 }
 
 /** The same for one function that no module exports. Returns undefined if it is missing, or wrapped already. */
-export function wrapFunction([holder, name, virtual]: Override): (() => void) | undefined {
+export function wrapFunction([holder, name, virtual, inSchedule]: Override):
+  (() => void) | undefined {
   const present: unknown = Reflect.get(holder, name);
   if (typeof present !== 'function' || wrappers.has(present)) return undefined;
   const isOwn = Object.hasOwn(holder, name);
@@ -85,8 +118,11 @@ export function wrapFunction([holder, name, virtual]: Override): (() => void) | 
     get: (key, receiver) => (key === originalKey && receiver === wrapper ? original : undefined),
     apply: (_, self, given): unknown => {
       const program = runningProgram();
-      if (program === undefined) return Reflect.apply(original, self, given);
-      return virtual(program, given, (...own) => Reflect.apply(original, self, own), self);
+      if (program !== undefined)
+        return virtual(program, given, (...own) => Reflect.apply(original, self, own), self);
+      if (scheduleClock === undefined || inSchedule === undefined)
+        return Reflect.apply(original, self, given);
+      return inSchedule(scheduleClock, () => Reflect.apply(original, self, given) as never, given);
     },
   });
   wrappers.add(wrapper);
@@ -160,22 +196,41 @@ export const programClock: DateClock = {
 export function wrapSources(): () => void {
   const webCrypto = Object.getPrototypeOf(crypto.webcrypto) as object;
   return wrapFunctions([
-    [Date, 'now', (program) => program.readDate()],
+    [Date, 'now', (program) => program.readDate(), ({ now }) => now()],
     ...listTemporalClocks().map(([name, readAt]): Override => [
       Temporal.Now,
       name,
       (program, given) => readAt(program.readDate(), given),
+      // In a chart's step, the real function refuses to read the clock.
+      ({ now }, real, given) => (real(), readAt(now(), given)),
     ]),
-    [Object.getPrototypeOf(nodePerformance) as object, 'now', (program) => program.readUptime()],
+    stopwatch(Object.getPrototypeOf(nodePerformance) as object, 'now', 1),
     // Fake timers replace the global object.
-    [performance, 'now', (program) => program.readUptime()],
-    [process, 'uptime', (program) => program.readUptime() / 1000],
-    [process.hrtime, 'bigint', (program) => BigInt(Math.round(program.readUptime() * 1e6))],
-    [process, 'hrtime', readHrtime],
+    stopwatch(performance, 'now', 1),
+    stopwatch(process, 'uptime', 1000),
+    stopwatch(os, 'uptime', 1000),
+    [
+      process.hrtime,
+      'bigint',
+      (program) => BigInt(Math.round(program.readUptime() * 1e6)),
+      ({ aheadMs }, real: () => bigint) => real() + BigInt(Math.round(aheadMs() * 1e6)),
+    ],
+    [
+      process,
+      'hrtime',
+      (program, [since = [0, 0]]) =>
+        hrtimeOf(program.readUptime() * 1e6 - nanosOf(since as Hrtime)),
+      ({ aheadMs }, real: () => Hrtime) => {
+        const [seconds, nanos] = real();
+        const [moreSeconds, allNanos] = hrtimeOf(nanos + aheadMs() * 1e6);
+        return [seconds + moreSeconds, allNanos];
+      },
+    ],
     [Math, 'random', (program) => program.random.fraction()],
     [webCrypto, 'getRandomValues', fillRandomly],
     [webCrypto, 'randomUUID', drawUuid],
     [crypto, 'randomUUID', drawUuid],
+    [crypto, 'randomUUIDv7', drawUuidV7],
     [crypto, 'randomFillSync', fillRandomly],
     drawingLater('randomFill', fillRandomly),
     drawingLater('randomBytes', drawBytes),
@@ -220,10 +275,25 @@ export function overrideWork(
   ]);
 }
 
-function readHrtime(program: SandboxedCode, [since = [0, 0]]: unknown[]) {
-  const [seconds, nanos] = since as readonly [number, number];
-  const passed = Math.round(program.readUptime() * 1e6) - seconds * 1e9 - nanos;
-  return [Math.floor(passed / 1e9), passed % 1e9];
+/** A function that returns the time since some start, in a unit of `unitMs`. */
+function stopwatch(holder: object, name: string, unitMs: number): Override {
+  return [
+    holder,
+    name,
+    (program) => program.readUptime() / unitMs,
+    ({ aheadMs }, real: () => number) => real() + aheadMs() / unitMs,
+  ];
+}
+
+type Hrtime = readonly [seconds: number, nanos: number];
+
+function nanosOf([seconds, nanos]: Hrtime): number {
+  return seconds * 1e9 + nanos;
+}
+
+function hrtimeOf(allNanos: number): Hrtime {
+  const nanos = Math.round(allNanos);
+  return [Math.floor(nanos / 1e9), nanos % 1e9];
 }
 
 function fillRandomly({ random }: SandboxedCode, given: unknown[]) {
@@ -243,6 +313,12 @@ function drawBytes(program: SandboxedCode, [size]: unknown[]): Buffer {
 function drawUuid(program: SandboxedCode): string {
   const digits = drawBytes(program, [16]).toString('hex');
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-');
+}
+
+/** It starts with the program's date. See RFC 9562, section 5.7. */
+function drawUuidV7(program: SandboxedCode): string {
+  const date = Math.floor(program.readDate()).toString(16).padStart(12, '0');
+  return `${date.slice(0, 8)}-${date.slice(8)}-7${drawUuid(program).slice(15)}`;
 }
 
 function drawInteger({ random }: SandboxedCode, range: unknown[]): number {

@@ -1,5 +1,6 @@
 import { createHook } from 'node:async_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { readRealClock } from '../programs/globals.ts';
 import {
   changesFiles,
   isAtWork,
@@ -11,8 +12,12 @@ import { TimeOver, unscheduledFiles, unscheduledTraffic } from './notes.ts';
 import { callers } from './call-sites.ts';
 import { currentContext, runIn, type TaskContext } from './task.ts';
 
+const performanceNow = performance.now.bind(performance);
+
 /** The real time, in milliseconds since some moment. */
-export const realTime: () => number = performance.now.bind(performance);
+export function realTime(): number {
+  return readRealClock(performanceNow);
+}
 
 /** Waits for work, but not beyond a moment of {@link realTime}. False if that came first. */
 export async function endsBefore(work: Promise<unknown>, at: number): Promise<boolean> {

@@ -155,6 +155,26 @@ export function unscheduledFiles(task: string): SearchNote {
   };
 }
 
+/** Said if a task reaches shared data without waiting, as with `node:sqlite`. */
+export function synchronousCall(task: string, what: string): SearchNote {
+  return {
+    topic: `synchronous ${what}`,
+    why: `the synchronous calls of ${what} were not scheduled`,
+    kind: 'gap',
+    text: `${task} calls ${what} synchronously, so no other task ran between these calls, although another process could. Make each call a step with await call(label, operation).`,
+  };
+}
+
+/** Said if a task reads the real clock while the others skip time. */
+export function earlyClock(task: string): SearchNote {
+  return {
+    topic: 'early clock',
+    why: `${task} reads the real clock`,
+    kind: 'gap',
+    text: `${task} calls a Date.now that was saved before faultline/testing was imported, so its clock misses sleeps and pauses. Import faultline/testing first, or save () => Date.now() instead.`,
+  };
+}
+
 /** Said if a wrapped function calls back later, but not once with an error or a result. */
 export function unscheduledCallback(name: string): SearchNote {
   return {

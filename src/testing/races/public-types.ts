@@ -22,6 +22,13 @@ export interface World {
   wrap<Client>(client: Client): Client;
   /** The same for code that imports its client: until the search ends, the calls of this very object are steps. */
   intercept(client: object): void;
+  /**
+   * Says what a kill does to a fake, such as ending a session or rolling back a transaction. Call it in a method of the
+   * fake: `effect` then runs if the task that has called this method is killed. Without it, a kill leaves a fake as it is.
+   *
+   * @returns A function that cancels the effect, such as when the transaction commits.
+   */
+  onKill(effect: () => void | Promise<void>): () => void;
 
   /** Starts a task that {@link World.finish} waits for. */
   start(name: string, task: () => Promise<unknown>): void;

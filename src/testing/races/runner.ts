@@ -20,7 +20,8 @@ import { effectOf } from './search.ts';
 import { SlowRequests } from './slow-requests.ts';
 import { Sockets } from './sockets.ts';
 import { runIn, setHost, type TaskOperation } from './task.ts';
-import { controlEveryDate, controlStopwatches } from './timers.ts';
+import { controlClocks } from './timers.ts';
+import { watchEarlyClock, watchSynchronousEffects } from './unscheduled-calls.ts';
 import type { World } from './public-types.ts';
 import { ScheduledWorld } from './world.ts';
 import { beginsTransaction, ClientWrapper } from './wrap.ts';
@@ -72,7 +73,9 @@ export class ScheduleRunner {
   readonly #clients = new ClientWrapper();
   readonly #activity: Activity;
   readonly #sockets: Sockets;
-  readonly #restoreClocks: readonly (() => void)[];
+  readonly #restoreClocks: () => void;
+  #endEffectsWatch: (() => void) | undefined;
+  #endClockWatch: (() => void) | undefined;
   #schedule: Schedule | undefined;
   #isFirst = true;
   /** The operations of the last schedule. */
@@ -91,19 +94,21 @@ export class ScheduleRunner {
     this.#sockets = new Sockets(this.#activity, settings.ignorePorts);
     this.#mocks = new MockedHttp(this.#sockets, settings.ignorePorts);
     this.#connectionUse = new ConnectionUse();
-    this.#restoreClocks = [
-      controlEveryDate(() => {
+    this.#restoreClocks = controlClocks({
+      now: () => {
         this.#slowRequests.noteClockRead();
         return this.#schedule?.time.now;
-      }),
-      controlStopwatches(() => (settings.format.controlsStopwatches ? this.#sockets.passedMs : 0)),
-    ];
+      },
+      aheadMs: () => (settings.format.controlsStopwatches ? this.#sockets.passedMs : 0),
+    });
   }
 
   close(): void {
     this.#isClosed = true;
     this.#schedule?.fail(new SetupError('The search has ended.'));
-    for (const restore of this.#restoreClocks) restore();
+    this.#endEffectsWatch?.();
+    this.#endClockWatch?.();
+    this.#restoreClocks();
     this.#clients.restore();
     this.#mocks.close();
     this.#connectionUse.close();
@@ -155,6 +160,7 @@ export class ScheduleRunner {
       const isInDoubt = this.#outsiders.needsRepetition;
       if ((isRehearsal || isInDoubt) && repeats < repeatsMax) continue;
       this.#keepNotes(schedule, world);
+      this.#watchUnscheduledCalls(schedule);
       this.sleptMs ??= schedule.skippedMs;
       this.#operations = actionsIn(schedule).flatMap((action) => effectOf(action) ?? []);
       return { choices, events, failure };
@@ -260,6 +266,19 @@ export class ScheduleRunner {
       }
       return { error: isKillError(error) ? killedTheWrongTask('The test') : error };
     }
+  }
+
+  /**
+   * Starts after the first schedule, in which loaders write their caches and addons are loaded. Watching the clock is
+   * slow, so only the second schedule does it, and only if time is skipped.
+   */
+  #watchUnscheduledCalls({ skippedMs }: Schedule): void {
+    this.#endClockWatch?.();
+    this.#endClockWatch = undefined;
+    if (this.#endEffectsWatch !== undefined) return;
+    this.#endEffectsWatch = watchSynchronousEffects();
+    if (skippedMs > 0 || this.#settings.failures.pauses.length > 0)
+      this.#endClockWatch = watchEarlyClock();
   }
 
   #keepNotes({ notes, events }: Schedule, { hasOwnSteps }: ScheduledWorld): void {

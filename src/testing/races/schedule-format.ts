@@ -8,7 +8,7 @@ import type { WireRequest } from './wire/wire-protocol.ts';
  */
 export type ScheduleFormat = Readonly<typeof latestFormat>;
 
-/** The format of new schedules, such as `[-3, 1, 2]`. Each older format below lists how it differs from its successor. */
+/** The format of new schedules, such as `[-3, 1, 3]`. Each older format below lists how it differs from its successor. */
 export const latestFormat = {
   /** Whether requests on sockets are steps. Otherwise, the calls of a wrapped driver are steps instead. */
   schedulesRequests: true,
@@ -34,6 +34,8 @@ export const latestFormat = {
   pollersYield: true,
   /** Whether a task whose turn has lasted too long keeps yielding after each further result. */
   limitsTurns: true,
+  /** Whether a kill or a lost reply closes any wrapped object that can be closed, and not only a real connection. */
+  closesFakes: false,
   /** Decides whether a request is a step, and whether it may commit late. */
   classify: (request: WireRequest) => request,
   /** How much time is left by which timers may be early: one timer by `slowMs`, and all together by twice as much. */
@@ -47,9 +49,12 @@ export const latestFormat = {
   mayEndWaits: (task: Task, _last: Task | undefined): boolean => !task.isInYieldingLoop,
 };
 
+/** Edition 2, such as `[-3, 1, 2]`. */
+const secondFormat: ScheduleFormat = { ...latestFormat, closesFakes: true };
+
 /** Pairs without an edition, such as `[-3, 1]`. */
 const pairsFormat: ScheduleFormat = {
-  ...latestFormat,
+  ...secondFormat,
   schedulesStreams: false,
   watchesMocks: false,
   controlsServerTimeouts: false,
@@ -76,7 +81,7 @@ const listFormat: ScheduleFormat = {
 };
 
 /** The last number of a schedule in {@link latestFormat}. */
-const edition = 2;
+const edition = 3;
 
 /**
  * Writes choices as pairs: the number of a choice, negative and counted from 1, and the candidate that is taken instead of the
@@ -99,7 +104,8 @@ export function decodeSchedule(schedule: readonly number[]): {
   schedule.forEach((number, index) => {
     if (number < 0) choices[-1 - number] = schedule[index + 1] ?? 0;
   });
-  return { choices, format: schedule.length % 2 === 0 ? pairsFormat : latestFormat };
+  if (schedule.length % 2 === 0) return { choices, format: pairsFormat };
+  return { choices, format: schedule.at(-1) === 2 ? secondFormat : latestFormat };
 }
 
 /** The format of the running schedule. */

@@ -105,6 +105,7 @@ export class Schedule implements TaskHost {
   readonly failure: Promise<never>;
   readonly format: ScheduleFormat;
   isRunning = false;
+  isOver = false;
   usesSockets: boolean;
   /** A task went on by itself while the process seemed idle, so the same choices needn't lead to the same steps. */
   surprise:
@@ -132,7 +133,6 @@ export class Schedule implements TaskHost {
   /** The tasks whose work hasn't ended. The test may still stop it. */
   readonly #endless = new Set<Task>();
   #driving: Promise<void> | undefined;
-  #isOver = false;
   #wakeCount = 0;
 
   constructor(settings: ScheduleSettings) {
@@ -193,7 +193,7 @@ export class Schedule implements TaskHost {
     job: () => PromiseLike<Value>,
     { restarts, place, isAgain = false }: RunSettings,
   ): Promise<Value | undefined> {
-    if (this.#isOver) return undefined;
+    if (this.isOver) return undefined;
     const task = this.#newTask(name, place);
     let again: Promise<unknown> | undefined;
     if (!isAgain) {
@@ -238,7 +238,7 @@ export class Schedule implements TaskHost {
    */
   async end(endsAt: number): Promise<void> {
     const { activity } = this.#settings;
-    this.#isOver = true;
+    this.isOver = true;
     activity.wake();
     const stopping = runIn('scheduler', () => this.#stopTasks(endsAt));
     if (!(await endsBefore(stopping, endsAt))) {
@@ -267,7 +267,7 @@ export class Schedule implements TaskHost {
   /** Lets a killed task that sleeps go on, so that it returns its connection. False if there is none. */
   #wakeKilled(): boolean {
     const isWoken =
-      this.usesSockets && this.#wakeCount < killedSleepsMax && this.time.wakeKilled(this.#isOver);
+      this.usesSockets && this.#wakeCount < killedSleepsMax && this.time.wakeKilled(this.isOver);
     if (isWoken) this.#wakeCount += 1;
     return isWoken;
   }
@@ -275,7 +275,7 @@ export class Schedule implements TaskHost {
   /** The test itself may wait for the connection of a killed task. */
   #wakeKilledLater(): void {
     const wake = () => {
-      if (this.#isOver || this.isRunning) return;
+      if (this.isOver || this.isRunning) return;
       if (this.#settings.sockets.away.length > 0 || this.#wakeKilled()) this.#wakeKilledLater();
     };
     if (this.#tasks.some(({ state, hasReturned }) => state === 'killed' && !hasReturned))
@@ -305,7 +305,7 @@ export class Schedule implements TaskHost {
       activity: this.#settings.activity,
       events: this.events,
       situation: () => {
-        const isHeld = this.#isOver || this.#isPassingTime || this.running.length === 0;
+        const isHeld = this.isOver || this.#isPassingTime || this.running.length === 0;
         return isHeld ? undefined : this.#situation();
       },
       take: (action) => this.#takeAtOnce(action),
@@ -313,7 +313,7 @@ export class Schedule implements TaskHost {
     this.#driving = runIn('scheduler', async () => {
       try {
         while (await this.#step());
-        if (!this.#isOver) this.#stopRunning();
+        if (!this.isOver) this.#stopRunning();
         this.#wakeKilledLater();
       } catch (error) {
         this.fail(error);
@@ -343,7 +343,7 @@ export class Schedule implements TaskHost {
   /** Lets one thing happen. False if there is nothing left to do. */
   async #step(): Promise<boolean> {
     await this.#settle();
-    if (this.#isOver) return false;
+    if (this.isOver) return false;
     const { running } = this;
     if (running.length > 0 && this.#answers.length > 0) {
       for (const answer of this.#answers.splice(0)) answer();
@@ -495,7 +495,7 @@ export class Schedule implements TaskHost {
     const eventCount = this.events.length;
     const callers = this.#tasks.filter(({ calls }) => calls.some(({ state }) => state === 'begun'));
     this.#changed = undefined;
-    for (let leftMs = ms; leftMs > 0 && !this.#isOver; leftMs = begunAt + ms - realTime()) {
+    for (let leftMs = ms; leftMs > 0 && !this.isOver; leftMs = begunAt + ms - realTime()) {
       await activity.wait(leftMs);
       await this.#settle();
       const task = this.#changed as Task | undefined;
@@ -505,7 +505,7 @@ export class Schedule implements TaskHost {
       const hasTraffic = traffic() !== trafficBefore || this.events.length > eventCount;
       if (task !== undefined || hasTraffic) return true;
     }
-    return this.#isOver;
+    return this.isOver;
   }
 
   async #take(action: ScheduleAction): Promise<void> {

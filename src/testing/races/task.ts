@@ -47,6 +47,8 @@ export interface PendingCall extends TaskOperation {
 export interface TaskHost {
   /** Whether operations wait for their turn. Before and after the tasks, they happen at once. */
   readonly isRunning: boolean;
+  /** Whether the test has ended, so that the schedule only stops the tasks that still run. */
+  readonly isOver: boolean;
   /** The latest format, unless a saved schedule is repeated. */
   readonly format: ScheduleFormat;
   /** Whether a task has used a socket, so that a killed one must unwind and return its connections. */
@@ -137,7 +139,7 @@ export class Task {
     return (this.loops.loop?.state ?? 'insists') !== 'insists';
   }
 
-  /** Stops its calls for good, and closes the connections that wrapped clients have given it. */
+  /** Stops its calls for good, and closes the real connections that wrapped clients have given it. */
   async kill(): Promise<void> {
     this.state = 'killed';
     const calls = this.calls.splice(0);

@@ -1,6 +1,6 @@
 import { createHook } from 'node:async_hooks';
-import { controlDate, wrapInvisibly } from '../../base/global-wrappers.ts';
-import { listTemporalClocks } from '../../base/temporal-clock.ts';
+import { controlDate } from '../../base/global-wrappers.ts';
+import { followSchedule, readRealClock } from '../programs/globals.ts';
 import { realTime } from './activity.ts';
 import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
 import { callers, currentCallSite, isLibrary, type CallSite } from './call-sites.ts';
@@ -15,7 +15,8 @@ import {
 } from './task.ts';
 
 const RealDate = Date;
-const realNow = Date.now.bind(Date);
+const dateNow = Date.now.bind(Date);
+const realNow = () => readRealClock(dateNow);
 
 /** A timer that a task has set. Times are those of the schedule's clock, in milliseconds. */
 export interface TaskTimer {
@@ -240,54 +241,19 @@ export function ownerOf(file: string): TaskTimer['owner'] {
   return drivers.test(file.slice(file.lastIndexOf('node_modules') + 1)) ? 'driver' : 'library';
 }
 
-/** Makes everyone's `Date` and `Temporal.Now` follow a clock. Returns a function that ends this. */
-export function controlEveryDate(clock: () => number | undefined): () => void {
-  const now = () => Math.floor(clock() ?? realNow());
-  const undo = [controlDate({ isOn: () => true, now }, RealDate), ...controlTemporal(now)];
-  return () => {
-    for (const restore of undo) restore();
-  };
-}
-
-/** Returns the functions that end the control. A wrapper that other code has saved or wrapped then calls its original. */
-function controlTemporal(now: () => number): readonly (() => void)[] {
-  return listTemporalClocks().map(([name, readAt]) => {
-    const original = Reflect.get(Temporal.Now, name) as () => unknown;
-    let isOn = true;
-    const wrapper = wrapInvisibly(original, {
-      apply: (_, self, given): unknown => {
-        // In a chart's step, the original refuses to read the clock.
-        const real: unknown = Reflect.apply(original, self, given);
-        return isOn ? readAt(now(), given) : real;
-      },
-    });
-    Reflect.set(Temporal.Now, name, wrapper);
-    return () => {
-      isOn = false;
-      if (Reflect.get(Temporal.Now, name) === wrapper) Reflect.set(Temporal.Now, name, original);
-    };
+/** Makes everyone's clocks follow that of a schedule. Returns a function that ends this. */
+export function controlClocks(clock: {
+  readonly now: () => number | undefined;
+  readonly aheadMs: () => number;
+}): () => void {
+  const now = () => Math.floor(clock.now() ?? realNow());
+  followSchedule({
+    now,
+    aheadMs: () => (isOutside() ? 0 : clock.aheadMs()),
   });
-}
-
-/**
- * Adds the time that sleeps and pauses have skipped to `performance.now()` and `process.hrtime()`, in the test and its tasks.
- * Returns a function that ends this.
- */
-export function controlStopwatches(skippedMs: () => number): () => void {
-  const aheadMs = () => (isOutside() ? 0 : skippedMs());
-  const { hrtime } = process;
-  const ownNow = Object.getOwnPropertyDescriptor(performance, 'now');
-  const now = performance.now.bind(performance);
-  const bigint = () => hrtime.bigint() + BigInt(Math.round(aheadMs() * 1e6));
-  const since = ([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] => {
-    const passed = bigint() - BigInt(seconds) * 1_000_000_000n - BigInt(nanos);
-    return [Number(passed / 1_000_000_000n), Number(passed % 1_000_000_000n)];
-  };
-  performance.now = () => now() + aheadMs();
-  process.hrtime = Object.assign(since, { bigint });
+  const restoreDate = controlDate({ isOn: () => true, now }, RealDate);
   return () => {
-    process.hrtime = hrtime;
-    if (ownNow === undefined) Reflect.deleteProperty(performance, 'now');
-    else Object.defineProperty(performance, 'now', ownNow);
+    restoreDate();
+    followSchedule(undefined);
   };
 }

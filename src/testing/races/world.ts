@@ -2,7 +2,7 @@ import { earlyCall } from './notes.ts';
 import type { Queue, Store, World } from './public-types.ts';
 import type { Schedule } from './schedule.ts';
 import { currentCallSite } from './call-sites.ts';
-import { callingTask, runIn } from './task.ts';
+import { callingTask, ownTask, runIn } from './task.ts';
 import type { ClientWrapper } from './wrap.ts';
 import type { Access } from './access.ts';
 
@@ -34,6 +34,9 @@ export class ScheduledWorld implements World {
     this.hasOwnSteps = true;
     this.#clients.intercept(client);
   };
+
+  readonly onKill: World['onKill'] = (effect) =>
+    ownTask()?.atKill(() => runIn('scheduler', effect)) ?? (() => undefined);
 
   readonly start: World['start'] = (name, task) => {
     if (this.#started.has(name)) throw new Error(`Two tasks have the name "${name}". Rename one.`);

@@ -1,7 +1,7 @@
+import { EventEmitter } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
 import { types } from 'node:util';
 import { isClass, isClient, hasProperties, methodsOf } from './client-shapes.ts';
-import { breakConnection, closeWithTask, isOpened, noteCall } from './fake-connections.ts';
 import { describeCall } from './labels.ts';
 import { poolTransaction, unscheduledCallback, wrappedData } from './notes.ts';
 import { callers, currentCallSite, isLibrary } from './call-sites.ts';
@@ -9,6 +9,12 @@ import { currentFormat } from './schedule-format.ts';
 import { callingTask, currentContext, currentHost, isOutside, runIn } from './task.ts';
 import type { ClientCall, Task } from './task.ts';
 import { SocketClients } from './transparency.ts';
+import {
+  breakConnection,
+  closeWithTask,
+  isInRealTransaction,
+  noteCall,
+} from './wrapped-connections.ts';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -220,6 +226,10 @@ export class ClientWrapper {
     if (pace === 'async') return this.#step(task, made, () => begin(args));
     if (pace === 'callback' && task.host.format.schedulesCallbacks)
       return this.#callbackStep(task, made, begin);
+    // If the tasks use sockets, a killed one unwinds to return its connections. That must not reach a fake.
+    const isReal = () =>
+      client !== undefined && (this.#isDriver(client) || this.#usesSocket(client));
+    if (task.state === 'killed' && !task.host.format.closesFakes && !isReal()) return undefined;
     const value = this.#probe(task, made, call, begin);
     const isAsync = types.isPromise(value) && !isLazy(value);
     if (isAsync) this.#learn(key, 'async');
@@ -249,11 +259,11 @@ export class ClientWrapper {
       label,
       access,
       place: currentCallSite(),
-      disconnect: async () => (client && isOpened(client) ? breakConnection(client) : undefined),
+      disconnect: async () => client && breakConnection(client),
       begin: async () => {
         const value = await begin();
         if (name === 'connect' && client !== undefined && !isClient(value)) {
-          closeWithTask(task, client);
+          this.#closeWithTask(task, client);
         }
         return this.#received(task, value);
       },
@@ -322,10 +332,27 @@ export class ClientWrapper {
     return value.then((result) => this.#received(task, result));
   }
 
-  /** The result of an asynchronous call. A connection closes when the task that has opened it is killed. */
+  /** The result of an asynchronous call. */
   #received(task: Task | undefined, value: unknown): unknown {
-    if (task !== undefined && isClient(value)) closeWithTask(task, value);
+    if (task !== undefined && isClient(value)) this.#closeWithTask(task, value);
     return this.#wrapped(value);
+  }
+
+  #closeWithTask(task: Task, client: object): void {
+    const isDriver = task.host.format.closesFakes || this.#isDriver(client);
+    if (isDriver || this.#usesSocket(client)) closeWithTask(task, client, isDriver);
+  }
+
+  /** Whether closing a client only frees a socket or a file descriptor. */
+  #isDriver(client: object): boolean {
+    return this.#socketClients.has(client) || isFileHandle(client);
+  }
+
+  /** Whether a method of a client has written to a socket. */
+  #usesSocket(client: object): boolean {
+    return methodsOf(client).some((name) =>
+      this.#socketFunctions.has(paceKey(Reflect.get(client, name) as AnyFunction, [])),
+    );
   }
 
   /** What a client gets: itself instead of its wrapper, and callbacks that run in the task. */
@@ -336,7 +363,8 @@ export class ClientWrapper {
     const inTask: AnyFunction = (...args) => {
       const work = () => (arg as AnyFunction)(...args.map((one) => this.#wrapped(one)));
       const result = runIn({ task }, work);
-      return types.isPromise(result) ? untilKilled(task, result) : result;
+      if (!types.isPromise(result)) return result;
+      return untilKilled(task, result, task.host.format.closesFakes || isInRealTransaction());
     };
     if (!known.has(task)) known.set(task, inTask);
     this.#lastCallbacks.set(arg, known.get(task) ?? inTask);
@@ -373,12 +401,27 @@ function isPool(client: object): boolean {
   return ['totalCount', 'getConnection'].some((name) => name in client) && 'query' in client;
 }
 
-/** Rejects when the task is killed, so that the client rolls back the transaction that waits for this promise. */
-function untilKilled(task: Task, result: Promise<unknown>): Promise<unknown> {
+/**
+ * The result of a task's callback, for the client that waits for it. If the task is killed, a real transaction gets an
+ * error, so that it rolls back. A fake waits forever, or its `catch` and `finally` blocks would clean up after the task.
+ * Only the tasks that the end of a schedule stops may clean up, because the test no longer looks.
+ */
+function untilKilled(task: Task, result: Promise<unknown>, rollsBack: boolean): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const forget = task.atKill(() => reject(new Error(`${task.name} was killed.`)));
-    result.then(resolve, reject).finally(forget);
+    const forget = task.atKill(() => {
+      if (rollsBack || task.host.isOver) reject(new Error(`${task.name} was killed.`));
+    });
+    const settle = () => {
+      forget();
+      if (task.state !== 'killed') resolve(result);
+    };
+    result.then(settle, settle);
   });
+}
+
+/** Node doesn't export the class of what `fs.promises.open` returns. */
+function isFileHandle(client: object): boolean {
+  return client instanceof EventEmitter && client.constructor.name === 'FileHandle';
 }
 
 /** A promise that begins its work only when it is awaited, and can do more than that. */

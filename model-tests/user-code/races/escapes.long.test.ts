@@ -1,0 +1,201 @@
+// What a killed task must not do, and the calls and clocks that could escape the schedules.
+import { PGlite } from '@electric-sql/pglite';
+import { execFileSync } from 'node:child_process';
+import fs, { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { once } from 'node:events';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { expectEveryInterleaving } from '../../../src/testing/index.ts';
+import type { InterleavingOptions, InterleavingResult, World } from '../../../src/testing/index.ts';
+import { top } from '../../interfaces/cli/support/built.ts';
+import { scratchProject } from '../../interfaces/cli/support/scratch-project.ts';
+
+type Test = (world: World) => Promise<void>;
+
+async function search(test: Test, options: InterleavingOptions = {}): Promise<InterleavingResult> {
+  const results: InterleavingResult[] = [];
+  const report = (result: InterleavingResult) => void results.push(result);
+  await expectEveryInterleaving(test, { runs: 0, freeRuns: 2, report, ...options });
+  return results[0]!;
+}
+
+describe('A killed task', () => {
+  const acknowledgesFirst: Test = async ({ run, wrap }) => {
+    const done = { isStored: false, isAcknowledged: false };
+    const queue = wrap({
+      open: async () => ({ write: async () => {}, close: async () => void (done.isStored = true) }),
+      acknowledge: async () => void (done.isAcknowledged = true),
+    });
+    await run('worker', async () => {
+      const file = await queue.open();
+      await file.write();
+      await queue.acknowledge();
+      await file.close();
+    });
+    expect(done).not.toEqual({ isStored: false, isAcknowledged: true });
+  };
+
+  it("doesn't flush its buffer", async () => {
+    await expect(search(acknowledgesFirst, { kills: 1 })).rejects.toThrow('killed');
+  });
+
+  it('closes its fakes only in a schedule of edition 2', async () => {
+    const error = await search(acknowledgesFirst, { kills: 1 }).catch((error: unknown) => error);
+    const { schedule } = error as { schedule: number[] };
+    await expect(search(acknowledgesFirst, { kills: 1, schedule })).rejects.toThrow('killed');
+    const older = { kills: 1, schedule: schedule.with(-1, 2) };
+    expect(await expectEveryInterleaving(acknowledgesFirst, older)).toBe(1);
+  });
+
+  function locking(endsSession: boolean): Test {
+    return async ({ run, wrap, onKill }) => {
+      let isLocked = false;
+      const locks = wrap({
+        work: async () => {},
+        async withLock(job: () => Promise<void>) {
+          isLocked = true;
+          const cancel = endsSession ? onKill(() => void (isLocked = false)) : undefined;
+          try {
+            await job();
+          } finally {
+            cancel?.();
+            isLocked = false;
+          }
+        },
+      });
+      await run('worker', () => locks.withLock(() => locks.work()));
+      expect(isLocked).toBe(false);
+    };
+  }
+
+  it("keeps a fake's lock, unless the fake says otherwise", async () => {
+    await expect(search(locking(false), { kills: 1 })).rejects.toThrow('killed');
+    expect((await search(locking(true), { kills: 1 })).isComplete).toBe(true);
+  });
+
+  it('reaches no fake while it unwinds from a real request', async () => {
+    const server = createServer((_, response) => response.end());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => server.close().closeAllConnections());
+    const test: Test = async ({ run, wrap }) => {
+      let isLocked = false;
+      const lock = wrap({
+        take: async () => void (isLocked = true),
+        free: () => void (isLocked = false),
+      });
+      await run('worker', async () => {
+        await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/first`);
+        try {
+          await lock.take();
+          await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/second`);
+        } finally {
+          lock.free();
+        }
+      });
+      expect(isLocked).toBe(false);
+    };
+    await expect(search(test, { kills: 1 })).rejects.toThrow('killed');
+  });
+
+  it("rolls back PGlite's transaction behind the user's own function", async () => {
+    const database = new PGlite();
+    onTestFinished(() => database.close());
+    await database.exec('create table items (n int)');
+    const test: Test = async ({ run, wrap }) => {
+      await database.exec('delete from items');
+      const items = wrap({ atomically: database.transaction.bind(database) });
+      await run('worker', () =>
+        items.atomically(async (transaction) => {
+          await transaction.query('insert into items values (1)');
+          await transaction.query('insert into items values (2)');
+        }),
+      );
+      expect((await database.query('select * from items')).rows).not.toHaveLength(1);
+    };
+    expect((await search(test, { kills: 1 })).endedBy).toBe('all schedules');
+  });
+});
+
+describe('A saved clock', () => {
+  const { now } = Date;
+  const { hrtime, uptime } = process;
+  const { instant } = Temporal.Now;
+  const clocks = {
+    'Date.now': now,
+    'performance.now': performance.now.bind(performance),
+    'process.hrtime': () => 1000 * hrtime()[0],
+    'process.hrtime.bigint': () => Number(hrtime.bigint()) / 1e6,
+    'process.uptime': () => 1000 * uptime(),
+    'Temporal.Now.instant': () => instant().epochMilliseconds,
+  };
+
+  it.each(Object.entries(clocks))('follows a pause: %s', async (_, read) => {
+    const test: Test = async ({ run, call }) => {
+      await run('worker', async () => {
+        const startMs = read();
+        await call('work', () => {});
+        expect(read() - startMs).toBeLessThan(500_000);
+      });
+    };
+    await expect(search(test, { pauses: [1_000_000] })).rejects.toThrow('to be less than');
+  });
+
+  it('is named if it was saved before the import', () => {
+    const project = scratchProject({
+      'lease.js': 'export const { now } = Date;',
+      'test.js': `import { now } from './lease.js';
+        import { expectEveryInterleaving } from ${JSON.stringify(pathToFileURL(join(top, 'dist/testing.js')))};
+        await expectEveryInterleaving(async ({ run, call }) => {
+          await run('worker', async () => now() && call('work', () => {}));
+        }, { pauses: [10_000] });`,
+    });
+    const output = execFileSync(process.execPath, ['test.js'], { cwd: project.at('.') });
+    expect(String(output)).toContain('not complete, because worker reads the real clock');
+  });
+});
+
+describe('A synchronous call', () => {
+  function twice(effect: (world: World) => () => unknown): Test {
+    return async (world) => {
+      const act = effect(world);
+      const job = async () => {
+        await world.call('authorize', () => {});
+        await act();
+      };
+      await Promise.all([world.run('first', job), world.run('second', job)]);
+    };
+  }
+  const inserting = () => {
+    const database = new DatabaseSync(':memory:');
+    database.exec('create table orders (n int)');
+    const insert = database.prepare('insert into orders values (1)');
+    return () => insert.run();
+  };
+
+  it('of node:sqlite makes the search incomplete, unless it is a step', async () => {
+    expect((await search(twice(inserting))).text).toContain(
+      'not complete, because the synchronous calls of node:sqlite were not scheduled',
+    );
+    const asStep = twice(({ call }) => {
+      const insert = inserting();
+      return () => call('insert', insert);
+    });
+    expect((await search(asStep)).isComplete).toBe(true);
+  });
+
+  it('that changes a file makes the search incomplete', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'faultline-'));
+    onTestFinished(() => fs.rmSync(folder, { recursive: true }));
+    const file = join(folder, 'count');
+    writeFileSync(file, '');
+    const { text } = await search(
+      twice(() => () => writeFileSync(file, `${readFileSync(file).length}`)),
+    );
+    expect(text).toContain('the synchronous calls of fs.writeFileSync were not scheduled');
+  });
+});

@@ -1,0 +1,85 @@
+/** Notices the calls of tasks that no asynchronous hook sees, so that a search which can't control them isn't complete. */
+import childProcess from 'node:child_process';
+import fs from 'node:fs';
+import { createRequire, syncBuiltinESMExports } from 'node:module';
+import { wrapInvisibly } from '../../base/global-wrappers.ts';
+import { onCalls } from '../../engine/functions/function-internals.ts';
+import { unwrappedDateNow } from '../programs/globals.ts';
+import { callers, isLibrary } from './call-sites.ts';
+import { isClass, methodsOf } from './client-shapes.ts';
+import { changesFiles } from './node-internals.ts';
+import { earlyClock, synchronousCall } from './notes.ts';
+import { ownTask } from './task.ts';
+
+/** A function, and what it gives access to. */
+type Effect = readonly [holder: object, name: string, what: string];
+
+/**
+ * Watches the synchronous calls that reach data outside the process. Tasks can't be interrupted between such calls,
+ * although real processes can. Returns a function that ends the watch.
+ */
+export function watchSynchronousEffects(): () => void {
+  const undo = listEffects().map(([holder, name, what]) => {
+    const original = Reflect.get(holder, name) as () => unknown;
+    const wrapper = wrapInvisibly(original, {
+      apply: (_, self, given): unknown => {
+        const task = ownTask();
+        const isInStep = task?.calls.some(({ state }) => state === 'begun');
+        if (task?.host.isRunning && !isInStep) task.host.note(synchronousCall(task.name, what));
+        return Reflect.apply(original, self, given);
+      },
+    });
+    Reflect.set(holder, name, wrapper);
+    return () => Reflect.get(holder, name) === wrapper && Reflect.set(holder, name, original);
+  });
+  syncBuiltinESMExports();
+  return () => {
+    for (const restore of undo) restore();
+    syncBuiltinESMExports();
+  };
+}
+
+function listEffects(): readonly Effect[] {
+  const synchronous = (module: object) => Object.keys(module).filter((one) => one.endsWith('Sync'));
+  // Logs are written to descriptors.
+  const ofFiles = synchronous(fs).filter(
+    (name) => changesFiles('node:fs', name) && !/^writev?Sync$/.test(name),
+  );
+  const { DatabaseSync, StatementSync } = process.getBuiltinModule('node:sqlite');
+  return [
+    ...ofFiles.map((name): Effect => [fs, name, `fs.${name}`]),
+    ...synchronous(childProcess).map((name): Effect => [childProcess, name, name]),
+    ...[DatabaseSync, StatementSync].flatMap((type) => effectsOfClass(type, 'node:sqlite')),
+    ...addonClasses().flatMap((type) => effectsOfClass(type, 'a native addon')),
+  ];
+}
+
+function effectsOfClass({ prototype }: { readonly prototype: object }, what: string) {
+  return [...new Set(methodsOf(prototype))].map((name): Effect => [prototype, name, what]);
+}
+
+/** The classes of the loaded addons, such as `better-sqlite3`. A plain function, such as a hash, holds no database. */
+function addonClasses(): readonly { readonly prototype: object }[] {
+  const { cache } = createRequire(process.execPath);
+  return Object.keys(cache)
+    .filter((file) => file.endsWith('.node'))
+    .flatMap((file) => Object.values(cache[file]!.exports as object) as unknown[])
+    .filter((one): one is () => void => typeof one === 'function' && isClass(one));
+}
+
+/**
+ * Watches whether the user's code calls a `Date.now` that it saved before Faultline could wrap it. Returns a function
+ * that ends the watch.
+ */
+export function watchEarlyClock(): () => void {
+  const noteCall = () => {
+    const task = ownTask();
+    if (task === undefined) return false;
+    const files = callers().map(({ file }) => file);
+    const file = files[files.lastIndexOf('node:inspector') + 1] ?? 'node:';
+    if (file.startsWith('node:') || isLibrary(file)) return false;
+    task.host.note(earlyClock(task.name));
+    return true;
+  };
+  return onCalls([unwrappedDateNow], () => '', noteCall);
+}
