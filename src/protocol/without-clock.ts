@@ -4,6 +4,7 @@
  */
 import { controlDate, wrapInvisibly, type DateClock } from '../base/global-wrappers.ts';
 import { memoize } from '../base/maps.ts';
+import { nodeSources } from './node-sources.ts';
 
 /**
  * Runs a function without access to the clock, randomness and everything else outside the model.
@@ -334,6 +335,7 @@ export function refuseTakenClocks(): void {
   refuseInSteps(holderOf(crypto, 'randomUUID'), 'randomUUID', refuseUuid);
   refuseInSteps(holderOf(crypto, 'getRandomValues'), 'getRandomValues', refuseValues);
   if (areRareClocksWrapped) replaceTimers();
+  else refuseNodeSources();
   taken = { random: Math.random, Date };
 }
 
@@ -413,6 +415,7 @@ export async function keepingGlobals(work: () => Promise<void>): Promise<void> {
     keepers.count -= 1;
     if (keepers.count === 0 && keepers.mustUnwrap) {
       for (const unwrap of unwrapRareClocks.splice(0).reverse()) unwrap();
+      updateImports();
       areRareClocksWrapped = false;
     }
   }
@@ -420,7 +423,9 @@ export async function keepingGlobals(work: () => Promise<void>): Promise<void> {
 
 /** Globals that only some runtimes have. */
 interface Runtime {
-  readonly process?: Partial<Record<'hrtime' | 'uptime', unknown>>;
+  readonly process?: Partial<Record<'hrtime' | 'uptime', unknown>> & {
+    readonly getBuiltinModule?: (name: string) => Record<string, unknown>;
+  };
   readonly Temporal?: { readonly Now?: Partial<Record<string, unknown>> };
   readonly Storage?: (new () => object) & { readonly prototype: Record<string, unknown> };
   setTimeout?: () => unknown;
@@ -443,6 +448,7 @@ function wrapRareClocks(): void {
   wrapFormatGetter(formats);
   // Steps replace nothing after `refuseTakenClocks`.
   if (taken !== undefined) replaceTimers();
+  else refuseNodeSources();
   // If clocks stand still, `fetch` returns a promise that never settles.
   refuseInSteps(
     runtime,
@@ -455,12 +461,32 @@ function wrapRareClocks(): void {
   }
   refuseInSteps(process, 'hrtime', refusal('process.hrtime()'));
   refuseInSteps(process, 'uptime', refusal('process.uptime()'));
+  for (const key of ['mark', 'measure'] as const)
+    refuseInSteps(holderOf(performance, key), key, refusal(`performance.${key}()`));
   const now = Temporal?.Now;
   for (const key of now === undefined ? [] : Object.getOwnPropertyNames(now)) {
     refuseInSteps(now, key, refusal(`Temporal.Now.${key}()`));
   }
   wrapStorages();
   areRareClocksWrapped = true;
+}
+
+/** Refuses the functions of Node's modules that read a clock or draw random values. A browser has none. */
+function refuseNodeSources(): void {
+  const { process } = globalThis as unknown as Runtime;
+  for (const [module, sources] of Object.entries(nodeSources)) {
+    const exports = process?.getBuiltinModule?.(`node:${module}`);
+    for (const [name, fixed] of Object.entries(sources))
+      refuseInSteps(exports, name, refusal(`${module}.${name}()`, 'clock', fixed));
+  }
+  updateImports();
+}
+
+/** Lets `import { randomBytes }` see the function that its module has now. */
+function updateImports(): void {
+  const { process } = globalThis as unknown as Runtime;
+  const modules = process?.getBuiltinModule?.('node:module');
+  (modules?.syncBuiltinESMExports as (() => void) | undefined)?.();
 }
 
 /** Refuses `localStorage` and `sessionStorage` in steps, because their values would outlast a step and be in no state. */
