@@ -64,6 +64,8 @@ export const errorCodes = {
   FL308: 'The abstract protocol of a refinement has too many states.',
   FL309:
     'A `linearizable` monitor has reached its limit, because a history has too many orders to try. The result is unknown, and the exit code is 3.',
+  FL310:
+    'A property reads a key that can never exist: a key that no chart gives to that context or message, or an unknown member of a list, a text, a number, a Set or a Map.',
   FL401: 'A protocol has no initial state.',
   FL402:
     'Faultline repeated a step, but the step was no longer enabled or led to a different state.',

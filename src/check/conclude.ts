@@ -16,6 +16,7 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import { untriedIn } from '../protocol/untried-faults.ts';
 import type { AuditedOutcome } from './audit-outcome.ts';
 import { isDeclared } from './declared-bounds.ts';
+import { takesNoStep } from './machine/findings.ts';
 import { fixedSourcesOf } from './machine/machine-policy.ts';
 import { boundOfferOf } from './offer.ts';
 import { ledgerOf, scopeOfSearch } from './outcome-entries.ts';
@@ -229,13 +230,15 @@ export function verdictOnProperties({
  */
 function verdictOnMachine(
   outcome: CheckOutcome,
-  { findings }: MachineFindings,
+  machine: MachineFindings,
   ofProperties: Verdict,
 ): Verdict {
+  const { findings } = machine;
   const { ending, distinctStates, measureCoverage } = outcome;
   const isRefuted = ofProperties === 'violated' && worstViolation(outcome)?.trace !== undefined;
   if (isRefuted || findings.some(({ severity }) => severity === 'error')) return 'violated';
-  const isStoppedAtStart = distinctStates === 1 && !measureCoverage().complete;
+  const isStoppedAtStart =
+    distinctStates === 1 && (!measureCoverage().complete || takesNoStep(machine));
   if (isStoppedAtStart || findings.some(({ kind }) => kind === 'notExplored')) return 'unknown';
   const isPassed = ending === 'statesMax' || ofProperties.startsWith('holds');
   if (!isPassed) return ofProperties;

@@ -5,6 +5,7 @@ import { closestName } from '../../protocol/nearest.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import { isProbe, keyKindsIn, keysBeside, pathText } from './absent-keys.ts';
+import { requireViewField } from './impossible-keys.ts';
 import { callAgain } from './known-calls.ts';
 import { Recorder, type KeyPath, type RecordedRead } from './recorder.ts';
 import { Spelling, unnumbered } from './spelling.ts';
@@ -50,7 +51,7 @@ export class PropertyKeys {
    * Calls the property on recorded views, and notes the keys that it misses.
    *
    * @param call - Must pass each view through `watch`.
-   * @param ownerOf - The role or monitor for an id. Undefined if its contexts won't be shown.
+   * @param ownerOf - The role or monitor for an id, or the name of a list of messages. Undefined if its contexts won't be shown.
    * @returns The number of values that the property has read.
    */
   record(
@@ -69,7 +70,11 @@ export class PropertyKeys {
     );
     callAgain(() => call((view) => recorder.watchView(view)));
     for (const [[id, field, ...path], how] of missed) {
-      const owner = field === 'context' ? ownerOf(id!) : undefined;
+      if (path.length === 0 && how === 'get')
+        requireViewField(this.#model, this.#property, field === undefined ? [id!] : [id!, field]);
+      if (path.length === 0) continue;
+      // The path of a message in a list has null in the place of `context`.
+      const owner = field === 'context' || field === null ? ownerOf(id!) : undefined;
       const name = path.at(-1)!;
       if (owner === undefined || isProbe(name)) continue;
       this.add(owner, path, path.length === 1 && how === 'get' && name !== 'length');

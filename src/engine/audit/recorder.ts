@@ -68,15 +68,15 @@ export class Recorder {
 
   /** Wraps the view of a state, a process or a monitor. */
   #methods(view: object, place: Place, replaced: object = {}): object {
-    const read = (key: string, value: unknown) => {
+    const read = (key: string, value: unknown, found = true) => {
       const child = place.child(key);
-      this.#note({ path: child.path, value, found: true, how: 'get' });
+      this.#note({ path: child.path, value, found, how: 'get' });
       return key === 'context' ? this.#data(value, child) : this.#partOfView(value, child);
     };
     const get = (_: object, key: string): unknown => {
       if (Object.hasOwn(replaced, key)) return Reflect.get(replaced, key);
       const value: unknown = Reflect.get(view, key);
-      if (typeof value !== 'function') return read(key, value);
+      if (typeof value !== 'function') return read(key, value, value !== undefined || key in view);
       return (...given: unknown[]) =>
         read(`${key}(${given.map(String).join(', ')})`, Reflect.apply(value, view, given));
     };

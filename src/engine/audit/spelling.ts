@@ -60,18 +60,19 @@ export class Spelling {
 
   /** Whether a name occurs anywhere, with any parameters or mutation. */
   knowsName(name: string): boolean {
-    if (!this.#hasName(name)) this.#learnAllCharts();
-    return this.#hasName(name);
+    if (!this.mentions(name)) this.#learnAllCharts();
+    return this.mentions(name);
   }
 
   /** Whether a key may be a mistake. Ask this first: it saves a look at all contexts. */
   isSuspect(key: string): boolean {
     if (!/\p{L}/u.test(key)) return false;
     const hasOtherStyle = () => [...this.#names].some((name) => isOtherStyle(key, name));
-    return getOrMake(this.#suspects, unnumbered(key), () => !this.#hasName(key) || hasOtherStyle());
+    return getOrMake(this.#suspects, unnumbered(key), () => !this.mentions(key) || hasOtherStyle());
   }
 
-  #hasName(name: string): boolean {
+  /** Whether a name occurs in this model. That is much quicker to tell than {@link knowsName}. */
+  mentions(name: string): boolean {
     for (const source of this.#sources.splice(0)) this.learn(source());
     return this.#names.has(unnumbered(name));
   }
@@ -135,7 +136,7 @@ export function mayChange(chart: AnyStateMachine, key: string, value: unknown): 
     if (seen.has(data)) return false;
     seen.add(data);
     if (typeof data === 'function' && isChanging(data as object)) return true;
-    return [...partsOf(data)].some(containsChange);
+    return [...declaredParts(data)].some(containsChange);
   };
   return containsChange([chart.config, chart.implementations.actions]);
 }
@@ -166,11 +167,12 @@ function textsIn(data: unknown, texts = new Set<string>(), seen = new Set<unknow
   if (typeof data === 'string') return texts.add(data);
   if (seen.has(data)) return texts;
   seen.add(data);
-  for (const part of partsOf(data)) textsIn(part, texts, seen);
+  for (const part of declaredParts(data)) textsIn(part, texts, seen);
   return texts;
 }
 
-function partsOf(data: unknown): Iterable<unknown> {
+/** What a piece of a declaration consists of. A function consists of its text, and of the data that it carries. */
+export function declaredParts(data: unknown): Iterable<unknown> {
   if (typeof data === 'function')
     return [sourceText(data), expressionsOf(data), Object.values(data)];
   if (!isObject(data)) return [];

@@ -1,4 +1,4 @@
-import { getOrMake } from '../../base/maps.ts';
+import { getOrMake, groupedBy } from '../../base/maps.ts';
 import { nodesOf } from '../statechart/chart.ts';
 import type { QuestionSubject, SlotQuestion } from '../system/decision-tree.ts';
 import type { StateSlots } from '../system/state-slots.ts';
@@ -8,6 +8,7 @@ import { jsonData } from '../../protocol/plain-data.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { isProbe } from './absent-keys.ts';
 import type { ChartTable } from './known-calls.ts';
+import { requireBuiltInMembers, requirePossible } from './impossible-keys.ts';
 import { PropertyKeys } from './property-keys.ts';
 import { spellsOut, Spelling } from './spelling.ts';
 import { contextsIn, sentTypes } from './found-values.ts';
@@ -46,6 +47,8 @@ export function withVacuity(
       ...missingTypes(stateSlots, questions, isConstant),
       ...absentInMonitors(questions),
     ].filter((absent) => extent === 'all' || !mayComeLater(stateSlots, absent));
+    for (const absent of missing)
+      requirePossible(stateSlots.model, property.name, absent, spelling);
     if (missing.length > 0) return { ...property, missing };
     const constants = isConstant ? constantsOf(stateSlots, questions) : [];
     return constants.length > 0 ? { ...property, constants } : property;
@@ -75,7 +78,7 @@ function missingKeys(
   spelling: Spelling,
 ): readonly AbsentName[] {
   const asked = slotsByName(questionsOf(stateSlots, property), 'context');
-  if (asked.size === 0) return [];
+  const readsMessages = slotsByName(questionsOf(stateSlots, property), 'messages').size > 0;
   const keys = new PropertyKeys(stateSlots.model, property, spelling);
   for (const [name, slots] of asked) {
     if (name === undefined) continue;
@@ -85,20 +88,34 @@ function missingKeys(
     for (const slot of slots) keys.add(stateSlots.chartAt(slot)!.owner, [name], true);
   }
   const tables = [...stateSlots.processes, ...stateSlots.monitors];
-  const ownerOf = (id: string) => tables.find(({ declaration }) => declaration.id === id)?.owner;
+  const messages = readsMessages ? messageLists(stateSlots) : new Map<string, never>();
+  const ownerOf = (id: string) =>
+    messages.has(id) ? id : tables.find(({ declaration }) => declaration.id === id)?.owner;
   const queries = stateSlots.queries.filter(({ name }) => name === property);
-  for (const query of queries) {
-    let reads = 0;
-    for (const call of query.knownCalls()) {
-      if ((reads += keys.record((wrap) => call({ wrap }), ownerOf)) > readsMax / queries.length)
-        break;
+  const callAll = () => {
+    for (const query of queries) {
+      // The known calls are only those that have read objects.
+      let reads = keys.record((wrap) => query.repeatCall({ wrap }), ownerOf);
+      for (const call of query.knownCalls()) {
+        if ((reads += keys.record((wrap) => call({ wrap }), ownerOf)) > readsMax / queries.length)
+          break;
+      }
     }
-  }
+  };
+  requireBuiltInMembers(stateSlots.model, property, spelling, callAll);
+  for (const [name, list] of messages) keys.see(name, () => list);
   for (let slot = 0; slot < stateSlots.tables.slotCount; slot += 1) {
     const table = stateSlots.chartAt(slot);
     if (table !== undefined) keys.see(table.owner, () => contextsIn(stateSlots, slot));
   }
-  return keys.list();
+  return keys.list().map((one) => (messages.has(one.of[0]!) ? { ...one, isMessage: true } : one));
+}
+
+/** All messages that were sent, by the names under which a recorded view lists them. */
+function messageLists({ messageTable }: StateSlots): ReadonlyMap<string, readonly unknown[]> {
+  const all = messageTable.data as readonly { readonly type: string }[];
+  const byType = groupedBy(all, ({ type }) => `inFlight(${type})`);
+  return new Map([['messages', all], ...byType]);
 }
 
 /** A property is called again until it has read this many values. That takes about 20 ms. */
@@ -112,6 +129,7 @@ function mayComeLater({ processes, monitors }: StateSlots, absent: AbsentName): 
       tables.map(({ declaration }) => declaration.chart),
       name,
     );
+  if (kind === 'key' && isMessage === true) return isInCharts(processes);
   if (kind === 'key')
     return isInCharts([...processes, ...monitors].filter(({ owner }) => of.includes(owner)));
   if (isMessage === true || (kind !== 'message' && kind !== 'observation')) return false;

@@ -118,7 +118,7 @@ export interface AbsentName {
   readonly observation?: string;
   /** The argument of a sequential object's `invoke` that lacks a field. */
   readonly argument?: 'state' | 'call';
-  /** Present if the observation is the type of a message, which monitors don't hear. */
+  /** Present if the key is a field of a message, or the observation is the type of a message, which monitors don't hear. */
   readonly isMessage?: true;
 }
 

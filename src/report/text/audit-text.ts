@@ -34,6 +34,8 @@ function absentText({ property, absent, extent }: Doubt<'absent name'>): string 
   const has = tense(extent, 'has', 'had');
   switch (kind) {
     case 'key':
+      if (isMessage === true)
+        return `${asks} the field "${name}", which no such message ${has}.${hint}`;
       return `${asks} the key "${name}", which no context of ${of.join(' or ')} ${tense(extent, 'ever has', 'had')}.${hint}`;
     case 'message':
       return `${asks} the message type "${name}", which ${tense(extent, 'is never sent', 'was never sent')}.${hint}`;
