@@ -22,6 +22,7 @@ import { assumedIn } from './plain-actions.ts';
 import { WritableCopies } from './repeated-step.ts';
 import { explain, placeText, selfOf, type Place } from './sandbox.ts';
 import { changingVariables } from '../functions/outer-variables.ts';
+import { hasChangedCollection } from '../../protocol/values/freezing.ts';
 import { hidesWrites } from '../functions/side-effects.ts';
 import { requireXStateInside, splitTransition } from '../xstate.ts';
 import { stillStep, type LocalStep } from './local-step.ts';
@@ -210,10 +211,19 @@ class StepComputer {
   }
 
   #requireNoWrite({ from, event }: StepInput, among: 'recent' | 'all'): void {
-    if (this.#runner.surroundings.policy.lent?.hasChanged(among) !== true) return;
+    const { machine, surroundings } = this.#runner;
+    if (hasChangedCollection(from?.snapshot.context) || hasChangedCollection(event)) {
+      const error = new FaultlineError(
+        'FL207',
+        `${placeText({ chart: machine, from, event })} changes a Map, a Set or a Date in place.`,
+        'make a new one instead, as in new Map(context.map).set(key, value).',
+      );
+      surroundings.policy.onWrite(error, event);
+    }
+    if (surroundings.policy.lent?.hasChanged(among) !== true) return;
     throw new FaultlineError(
       'FL207',
-      `An object in a stimulus was changed in place. ${placeText({ chart: this.#runner.machine, from, event })} made the change, or an earlier step did.`,
+      `An object in a stimulus was changed in place. ${placeText({ chart: machine, from, event })} made the change, or an earlier step did.`,
       'make a new object instead, as in { ...job, isDone: true }.',
     );
   }

@@ -53,7 +53,53 @@ export function freezeCollection<Value extends Collection>(value: Value): Value 
   for (const [name, refusal] of refusalsFor(Object.getPrototypeOf(value) as object)) {
     Object.defineProperty(value, name, refusal);
   }
+  (contents ??= new WeakMap()).set(value, contentOf(value));
   return Object.freeze(value);
+}
+
+/** What each collection held when it was frozen. Undefined until there is one. */
+let contents: WeakMap<object, readonly unknown[]> | undefined;
+
+function contentOf(collection: Collection): readonly unknown[] {
+  return isDate(collection) ? [collection.getTime()] : membersOf(collection);
+}
+
+/**
+ * Whether a frozen collection in a field of a record has changed since it was frozen or last asked about. Nothing can prevent
+ * `Map.prototype.set.call(map, key, value)`.
+ *
+ * Cost: a look at the members of these collections. None if no collection was ever frozen.
+ */
+export function hasChangedCollection(record: unknown): boolean {
+  if (contents === undefined || !isObject(record)) return false;
+  return membersOf(record)
+    .flatMap(collectionsIn)
+    .some((collection) => {
+      const before = contents!.get(collection);
+      if (before === undefined) return false;
+      const now = contentOf(collection);
+      if (now.length === before.length && now.every((one, at) => Object.is(one, before[at])))
+        return false;
+      contents!.set(collection, now);
+      return true;
+    });
+}
+
+function collectionsIn(value: unknown): readonly Collection[] {
+  return isObject(value) && Object.isFrozen(value) ? collectionsInFrozen(value) : [];
+}
+
+const knownCollections = new WeakMap<object, readonly Collection[]>();
+
+function collectionsInFrozen(object: object): readonly Collection[] {
+  let found = knownCollections.get(object);
+  if (found !== undefined) return found;
+  // An object may contain itself.
+  knownCollections.set(object, []);
+  const inside = membersOf(object).flatMap(collectionsIn);
+  found = isCollection(object) ? [object, ...inside] : inside;
+  knownCollections.set(object, found);
+  return found;
 }
 
 /** Whether {@link freezeCollection} has replaced the methods of a collection. It can't if the author has frozen it. */
