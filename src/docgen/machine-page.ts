@@ -181,6 +181,7 @@ const kindTexts: Readonly<Record<MachineFindingKind, string>> = {
   grows: 'still growing where the check stops',
   ignores: 'ignores',
   notLoaded: 'not loaded, and assumed to make no difference',
+  untyped: 'checked without its types',
   ignoredOption: 'ignored by XState 5',
   hint: 'worth a look',
 };

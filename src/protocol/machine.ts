@@ -116,6 +116,10 @@ export interface SingleMachine {
   readonly lacksPayloads?: boolean | undefined;
   /** The transitions that it may have lost, if it comes from JSON. */
   readonly lacks?: string | undefined;
+  /** The declared types of its events, if they were read. @internal */
+  readonly eventTypes?: MachineTypes['events'];
+  /** Present if it may declare types that could not be read. @internal */
+  readonly untyped?: { readonly why: string; readonly fix: string } | undefined;
   /** @internal */
   readonly trial: TrialNotes;
 }

@@ -10,6 +10,8 @@ export interface DeclaredTypes {
   readonly values?: MachineTypes | undefined;
   /** Why some types aren't known, as a clause for the reader of the machine's page. */
   readonly whyUnknown: string;
+  /** What to do, if the compiler couldn't run. */
+  readonly fix?: string | undefined;
 }
 
 /** An event type in `types.events`. */

@@ -8,6 +8,7 @@ import { labelOf, stimulusText, type Action } from '../../engine/system/action.t
 import type { System } from '../../engine/system/system.ts';
 import type { ExploredStates } from './explored-states.ts';
 import { hasStandIn } from './stand-in.ts';
+import { isListed } from './typed-examples.ts';
 import type { SpecCoverage } from '../../searches/exercised-parts.ts';
 import type { Growth } from '../../searches/growth.ts';
 import { successorsOf } from '../../engine/system/steps.ts';
@@ -72,8 +73,11 @@ export function pathEvent(findingContext: FindingContext, action: Action): PathE
   const { assumedTypes, machine, assumptionsText: why } = findingContext;
   const text = machineEventText(action);
   switch (action.kind) {
-    case 'stimulus':
-      return { text, isAssumed: assumedTypes.has(action.event.type) };
+    case 'stimulus': {
+      const declared = machine.eventTypes?.[action.event.type];
+      const isDeclared = declared !== undefined && isListed(action.event, declared);
+      return { text, isAssumed: assumedTypes.has(action.event.type) && !isDeclared };
+    }
     case 'timeout':
       return { text, isAssumed: false };
     case 'answer': {
@@ -127,4 +131,4 @@ export function hasPayload(event: MachineEvent): boolean {
 }
 
 /** The sources of randomness that only make unique ids. Replacing them by constants hides no behavior of a machine. */
-export const onlyIds = ['crypto.randomUUID()', 'crypto.getRandomValues()'];
+export const onlyIds = ['crypto.randomUUID()', 'crypto.randomUUIDv7()', 'crypto.getRandomValues()'];

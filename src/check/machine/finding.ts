@@ -116,6 +116,8 @@ export type MachineFindingKind =
   | 'ignores'
   /** Parts of the machine's file could not be loaded: `names` have stubs, and `detail` says why. */
   | 'notLoaded'
+  /** The machine's types could not be read, so generated payloads may not fit them. `detail` says why. */
+  | 'untyped'
   /**
    * XState ignores something in the machine, such as a misspelled key: `detail` says what, unless it is left over from
    * XState 4.

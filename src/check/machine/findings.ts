@@ -62,7 +62,7 @@ export function machineStatesMax({ chart }: SingleMachine): number {
 type MachineResult = SearchResult &
   Pick<Measured, 'growth'> & { readonly machine: MachineFindings };
 
-/** Whether a search never left the initial state, although a limit or an assumption may be the reason. */
+/** Whether a search never left the initial state, because of guards, a limit or an assumption. */
 export function isUntried(
   result: Pick<SearchResult, 'distinctStates'> &
     Pick<Measured, 'coverage'> & {
@@ -72,7 +72,17 @@ export function isUntried(
   const { distinctStates, coverage, machine } = result;
   const isOpen = ({ kind, severity }: MachineFinding) =>
     kind === 'notReached' || (kind === 'neverTaken' && severity === 'note');
-  return distinctStates === 1 && (!coverage.complete || machine?.findings.some(isOpen) === true);
+  if (distinctStates !== 1) return false;
+  return (
+    !coverage.complete ||
+    (machine !== undefined && (takesNoStep(machine) || machine.findings.some(isOpen)))
+  );
+}
+
+/** Whether a machine that stays in its initial state has transitions, and takes none there. */
+export function takesNoStep({ reached: { transitions }, findings }: MachineFindings): boolean {
+  const isStuck = findings.some(({ kind }) => kind === 'stuck' || kind === 'mayBeStuck');
+  return transitions.count < transitions.all && (transitions.count === 0 || isStuck);
 }
 
 /** The outcome for a machine that fails when it starts, so that there is no state to search. */
@@ -139,6 +149,7 @@ export function machineFindings(
     ...(explored.restored !== undefined && { isRestored: true }),
     findings: [
       ...unloadedParts(machine),
+      ...unreadTypes(machine),
       ...thrownErrors(findingContext),
       ...stuckStates(findingContext),
       ...restoreFindings(findingContext),
@@ -211,6 +222,13 @@ function unloadedParts({ unloaded }: SingleMachine): readonly MachineFinding[] {
   if (unloaded === undefined) return [];
   const detail = unloaded.reasons.slice(0, reasonsMax).join('; ');
   return [{ ...about('notLoaded', 'note', null), names: unloaded.names, detail }];
+}
+
+function unreadTypes({ untyped }: SingleMachine): readonly MachineFinding[] {
+  if (untyped === undefined) return [];
+  return [
+    { ...about('untyped', 'warning', null), names: [], detail: untyped.why, fix: untyped.fix },
+  ];
 }
 
 function reachedIn(items: SpecCoverage['items']): MachineFindings['reached'] {

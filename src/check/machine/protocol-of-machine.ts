@@ -149,7 +149,8 @@ function declareMachine(
     trial,
     madeWith,
     lacks,
-  }: Origin & Pick<SingleMachine, 'sizes' | 'lacksPayloads' | 'trial'>,
+    untyped,
+  }: Origin & Pick<SingleMachine, 'sizes' | 'lacksPayloads' | 'trial' | 'untyped'>,
 ): Protocol {
   const events = [...(notes.events ?? []), ...(assumed.events ?? [])];
   const input = assumed.input ?? notes.input;
@@ -208,6 +209,8 @@ function declareMachine(
       madeWith,
       unloaded: notes.unloaded,
       lacks,
+      eventTypes: notes.types?.events,
+      untyped,
       trial,
     },
   };

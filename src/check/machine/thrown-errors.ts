@@ -1,5 +1,7 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { FaultlineError } from '../../base/errors.ts';
+import type { MachineEvent, SingleMachine } from '../../protocol/machine.ts';
+import { isSameData } from '../../protocol/plain-data.ts';
 import type { Model } from '../../protocol/model.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { chartOutline, relatedCharts } from '../../engine/statechart/chart-outline.ts';
@@ -20,6 +22,7 @@ import {
   type FindingContext,
 } from './finding-context.ts';
 import { fixedSourcesOf } from './machine-policy.ts';
+import { listedFields } from './typed-examples.ts';
 
 /**
  * The findings for the errors that guards and actions threw, one for each event and error message. If the check has
@@ -32,7 +35,9 @@ export function thrownErrors(findingContext: FindingContext): readonly MachineFi
   const found = new Map<string, MachineFinding>();
   const isMadeUp = isAllMadeUp(machine) || readsBrowser(model);
   const failures = process.errors.map((failed) => {
-    const event = pathEvent(findingContext, process.actionOn(failed.trigger));
+    const step = pathEvent(findingContext, process.actionOn(failed.trigger));
+    const isDeclared = isOfListedValue(failed, process, machine);
+    const event = isDeclared ? { ...step, isAssumed: false } : step;
     const isCertain = isUnavoidable(failed) || assertsOtherEvent(failed.error, machine.chart);
     return { failed, event, isCertain, isAssumed: !isCertain && (isMadeUp || event.isAssumed) };
   });
@@ -80,6 +85,31 @@ export function thrownErrors(findingContext: FindingContext): readonly MachineFi
  * that don't depend on generated data, that limit is this many times higher.
  */
 const certainPathsFactor = 5;
+
+/**
+ * Whether an event with a generated payload throws because of a value that its type lists: the same event with another
+ * of these values doesn't throw in the same state.
+ */
+function isOfListedValue(
+  { trigger, state }: ProcessTable['errors'][number],
+  { errors }: ProcessTable,
+  { eventTypes, assumed }: SingleMachine,
+): boolean {
+  const declared = trigger.kind === 'event' ? eventTypes?.[trigger.event.type] : undefined;
+  if (trigger.kind !== 'event' || declared === undefined) return false;
+  const event = trigger.event as MachineEvent;
+  const throws = (other: MachineEvent) =>
+    errors.some(
+      (one) =>
+        one.state.key === state.key &&
+        'event' in one.trigger &&
+        isSameData(one.trigger.event, other),
+    );
+  const choices = listedFields(event, declared).filter((key) => key !== 'type');
+  const isVariant = (other: MachineEvent) =>
+    choices.some((key) => isSameData({ ...other, [key]: event[key] }, event));
+  return (assumed.events ?? []).some((other) => isVariant(other) && !throws(other));
+}
 
 /** Matches the messages of errors that come from misusing a variable, and that no payload can cause or prevent. */
 const misusedVariable =

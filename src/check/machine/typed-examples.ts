@@ -50,15 +50,16 @@ function fitEvents(
  */
 const valuesMax = 16;
 
-/** For a union type such as `'a' | 'b' | 'c'`, examples are generated for at most this many members. */
+/** For a union type, examples are generated for at most this many members, or this many literals such as `'a' | 'b'`. */
 const membersMax = 8;
+const literalsMax = 64;
 
 function fitAll(values: readonly unknown[], type: ValueType, name: string): readonly unknown[] {
   const fitted = values.map((value) => fit(value, type, name));
   // Each example may give several values of the declared type. The most similar value of each comes first, so that the
   // limit never drops one example in favor of a variant of another.
   const all = distinct([...fitted.map(([first]) => first), ...fitted.flat()]);
-  return all.slice(0, Math.max(valuesMax, values.length));
+  return all.slice(0, Math.max(valuesMax, values.length + (fitted[0]?.length ?? 0)));
 }
 
 /** Converts an example to values of a declared type, the most similar one first. It returns at least one value. */
@@ -77,13 +78,35 @@ function fit(value: unknown, type: ValueType, name: string): readonly unknown[] 
     if (records.length > 0) return records.flatMap((fields) => fitRecord(value, fields));
   }
   const similar = members.filter((member) => admits(member, value)).map(() => value);
-  const others = members.slice(0, membersMax).map((member) => exampleOf(member, name, value));
   const isFinite = members.every(({ kind }) => kind === 'literal' || kind === 'undefined');
+  const others = members
+    .slice(0, isFinite ? literalsMax : membersMax)
+    .map((member) => exampleOf(member, name, value));
   if (similar.length > 0) return distinct([value, ...(isFinite ? others : [])]);
   // Prefer values that are truthy or falsy like the example, because a guard may have tested just that.
   const hasSameTruth = (other: unknown) => Boolean(other) === Boolean(value);
   const sorted = [...others.filter(hasSameTruth), ...(isFinite ? others : [])];
   return sorted.length > 0 ? distinct(sorted) : others.length > 0 ? others : [value];
+}
+
+/** Whether a type lists a value, as `'a' | 'b'` does, so that no part of the value is made up. */
+export function isListed(value: unknown, type: ValueType): boolean {
+  return membersOf(type).some((member) => {
+    if (member.kind === 'literal' || member.kind === 'undefined') return admits(member, value);
+    if (member.kind !== 'record' || !isRecord(value)) return false;
+    const { fields } = member;
+    return Object.keys({ ...fields, ...value }).every(
+      (key) => Object.hasOwn(fields, key) && isListed(value[key], fields[key]!),
+    );
+  });
+}
+
+/** The fields of an event whose values its type lists. */
+export function listedFields(event: MachineEvent, type: ValueType): readonly string[] {
+  const records = membersOf(type).flatMap((one) => (one.kind === 'record' ? [one.fields] : []));
+  return Object.keys(event).filter((key) =>
+    records.some((fields) => Object.hasOwn(fields, key) && isListed(event[key], fields[key]!)),
+  );
 }
 
 function membersOf(type: ValueType): readonly ValueType[] {

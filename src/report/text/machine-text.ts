@@ -233,6 +233,13 @@ function linesOf(
           below: `Assumed to make no difference: ${names(one.names)}.`,
         }),
       }));
+    case 'untyped':
+      return [
+        {
+          text: `the types could not be read, so the payloads are guesses: ${why}`,
+          below: `Fix: ${found[0]!.fix}`,
+        },
+      ];
     case 'ignoredOption':
       return ignoredOptionLines(found, namedMax);
     case 'unhandledFailure':
@@ -448,7 +455,7 @@ function exploredText(result: ExplainedCheck, seconds: number): string {
   if (result.isUntried) {
     const why =
       result.coverage?.complete === true ? 'with what the check assumes' : 'within the limit';
-    return `Only the initial state was visited: no event leaves it ${why}.`;
+    return `Only the initial state was visited: no event leaves it ${why}.${result.verdict === 'unknown' ? ' So the result is unknown.' : ''}`;
   }
   return isExplored && result.frontier === 0
     ? `Every reachable state was visited: ${states}.`

@@ -24,7 +24,10 @@ export async function readTypes(queries: readonly TypesQuery[]): Promise<readonl
     timeout: compilingMaxMs,
     input,
   });
-  const failed = { whyUnknown: 'the TypeScript compiler ran out of time or memory' };
+  const failed = {
+    whyUnknown: 'the TypeScript compiler ran out of time or memory',
+    fix: 'move the machine to a file with fewer imports.',
+  };
   return (message as readonly DeclaredTypes[] | undefined) ?? queries.map(() => failed);
 }
 

@@ -24,11 +24,12 @@ const queries = (await json(process.stdin)) as readonly TypesQuery[];
 const answers = new Map<TypesQuery, DeclaredTypes>();
 for (const [compiler, same] of groupedBy(queries, ({ file }) => findCompiler(file))) {
   try {
-    if (typeof compiler !== 'string') answerAll(compiler, same);
-    else for (const query of same) answers.set(query, { whyUnknown: compiler });
+    if ('whyUnknown' in compiler) for (const query of same) answers.set(query, compiler);
+    else answerAll(compiler, same);
   } catch (error) {
     const whyUnknown = `the TypeScript compiler failed: ${(error as Error).message}`;
-    for (const query of same) answers.set(query, answers.get(query) ?? { whyUnknown });
+    const fix = 'run `npx tsc --noEmit`, and correct what it reports.';
+    for (const query of same) answers.set(query, answers.get(query) ?? { whyUnknown, fix });
   }
 }
 process.send!(
@@ -36,8 +37,9 @@ process.send!(
   () => endAtOnce(0),
 );
 
-/** The compiler that is installed for a file, or else beside Faultline. A text says why there is none. */
-function findCompiler(file: string): Compiler | string {
+/** The compiler that is installed for a file, or else beside Faultline. Or else why there is none. */
+function findCompiler(file: string): Compiler | DeclaredTypes {
+  const install = (name: string) => `run npm install --save-dev ${name}`;
   for (const from of [file, xstatePackage]) {
     const load = (name: string): unknown => {
       try {
@@ -49,14 +51,20 @@ function findCompiler(file: string): Compiler | string {
     const { version } = (load('typescript/package.json') ?? {}) as { readonly version?: string };
     if (version === undefined) continue;
     if (Number.parseInt(version) < 5)
-      return `the types of XState need TypeScript 5, not ${version}`;
+      return {
+        whyUnknown: `the types of XState need TypeScript 5, not ${version}`,
+        fix: install('typescript@6'),
+      };
     for (const name of ['typescript', '@typescript/typescript6']) {
       const compiler = load(name) as Partial<Compiler> | undefined;
       if (compiler?.createProgram !== undefined) return compiler;
     }
-    return `TypeScript ${version} has no JavaScript API to read types; install \`@typescript/typescript6\` beside it`;
+    return {
+      whyUnknown: `TypeScript ${version} has no JavaScript API to read types; install \`@typescript/typescript6\` beside it`,
+      fix: install('@typescript/typescript6'),
+    };
   }
-  return 'the package `typescript` is not installed';
+  return { whyUnknown: 'the package `typescript` is not installed', fix: install('typescript@6') };
 }
 
 function answerAll(ts: Compiler, all: readonly TypesQuery[]): void {
