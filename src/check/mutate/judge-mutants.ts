@@ -78,7 +78,17 @@ export interface Judged {
   readonly open: readonly string[];
   /** The number of local steps that the search has reused instead of computing them. */
   readonly stepsReused: number;
+  /** The work of the search and of the comparison, which is the same in any process and under any load. */
+  readonly work: number;
 }
+
+/** Counts the work of a check, in the unit of `workOf`. */
+interface WorkMeter {
+  work: number;
+}
+
+/** The work between two pauses of a comparison. */
+const comparisonSliceWork = 4000;
 
 /**
  * A mutant can have infinitely many states. By default, its search ends at this multiple of the original's states or
@@ -121,6 +131,10 @@ export class Original {
   readonly result: ReturnType<typeof verdictsOf>;
   /** The properties that can catch a mutant: those that the original satisfies, as it should. */
   readonly holding: readonly string[];
+  /** The work of its check. */
+  readonly work: number;
+  /** The work for the mutant that is being judged. */
+  #meter: WorkMeter = { work: 0 };
   readonly #declared: Model;
   readonly #system: System;
   /** The limit on a mutant's work. It replaces the limit on states if the original was searched symbolically. */
@@ -147,6 +161,7 @@ export class Original {
   private constructor(ledger: CheckLedger, outcome: CheckOutcome, limits: SearchLimits) {
     const steps = ledger.settings.steps!;
     this.#steps = steps;
+    this.work = ledger.work();
     const { distinctStates, searches = [], aging, symbolic, knownSteps } = outcome;
     this.#declared = ledger.model;
     this.model = withProbedHorizon(withoutBudgets(ledger.model));
@@ -192,14 +207,21 @@ export class Original {
   /**
    * Decides all properties of a model.
    *
+   * @returns Undefined if that takes more work than `workMax`.
    * @throws SpecError for an error in a chart or a property.
    */
-  static *check(model: Model, limits: SearchLimits): Pausable<Original, StatesFound> {
+  static *check(
+    model: Model,
+    limits: SearchLimits,
+    workMax = Infinity,
+  ): Pausable<Original | undefined, StatesFound> {
     const steps = new SharedSteps(model.processes);
     let original: Original | undefined;
     try {
-      const { ledger, outcome } = yield* search(model, limits, { keepGoing: true }, { steps });
-      original = new Original(ledger, outcome, limits);
+      const meter = { work: 0 };
+      const searching = search(model, limits, { keepGoing: true }, { steps }, meter);
+      const found = yield* withinWork(searching, meter, workMax);
+      original = found && new Original(found.ledger, found.outcome, limits);
       return original;
     } finally {
       if (original === undefined) steps.release();
@@ -217,13 +239,24 @@ export class Original {
    * @param properties - The properties to check, from {@link holding}.
    * @param survives - The outcome to return if the mutant survives, for callers that need no comparison with the
    *   original.
+   * @param workMax - A mutant that takes more work stays `unchecked`.
    */
   *judge(
     mutant: Mutant & { readonly allowed?: string | undefined },
     properties = this.holding,
     survives?: MutantOutcome,
+    workMax = Infinity,
   ): Pausable<Judged, StatesFound> {
-    const unsearched = { states: 0, violated: [], open: [], stepsReused: 0 };
+    const meter = (this.#meter = { work: 0 });
+    const judged = yield* withinWork(this.#judge(mutant, properties, survives), meter, workMax);
+    return { ...(judged ?? { ...unsearched, outcome: { kind: 'unchecked' } }), work: meter.work };
+  }
+
+  *#judge(
+    mutant: Mutant & { readonly allowed?: string | undefined },
+    properties: readonly string[],
+    survives: MutantOutcome | undefined,
+  ): Pausable<Omit<Judged, 'work'>, StatesFound> {
     const isExercised = this.#isExercised(mutant);
     if (!isExercised && this.#knowsAllSteps && this.#onlyMattersIfExercised(mutant)) {
       return { ...unsearched, outcome: survives ?? { kind: 'unexercised' } };
@@ -302,12 +335,18 @@ export class Original {
         (current !== undefined && isOutgrown(current)) || limits.isPauseDue?.() === true,
       ...(workMax !== undefined && { search: 'auto', statesMax: undefined }),
     };
-    const { outcome } = yield* search(model, limits, options, {
-      steps: this.#steps,
-      workMax,
-      isOutgrown,
-      prefersZones: decidedByZones(this.result).some((property) => property in model.properties),
-    });
+    const { outcome } = yield* search(
+      model,
+      limits,
+      options,
+      {
+        steps: this.#steps,
+        workMax,
+        isOutgrown,
+        prefersZones: decidedByZones(this.result).some((property) => property in model.properties),
+      },
+      this.#meter,
+    );
     return { outcome, isOutgrown: hasOutgrown };
   }
 
@@ -399,17 +438,22 @@ export class Original {
       statesMax: this.#limits.statesMax,
       copiesMax: this.copiesMax,
     };
-    this.#progress ??= { found: yield* this.#withinMemory(progressOf(this.#system, options)) };
+    // Each process does this once, for any mutant, so it counts for none.
+    this.#progress ??= { found: yield* this.#withinMemory(progressOf(this.#system, options), 0) };
     const within = this.#progress.found;
     const own = within && (yield* this.#withinMemory(progressOf(mutant, { ...options, within })));
     return within === undefined || own === undefined ? [] : unreachedBy(own, within);
   }
 
   /** Runs a pausable computation to its end. Returns undefined if memory runs short before that. */
-  *#withinMemory<Result>(work: Pausable<Result>): Pausable<Result | undefined, StatesFound> {
+  *#withinMemory<Result>(
+    work: Pausable<Result>,
+    sliceWork = comparisonSliceWork,
+  ): Pausable<Result | undefined, StatesFound> {
     for (let step = work.next(); ; step = work.next()) {
       if (step.done === true) return step.value;
       if (this.#limits.isShortOfMemory?.() === true) return undefined;
+      this.#meter.work += sliceWork;
       yield;
     }
   }
@@ -438,6 +482,25 @@ export class Original {
     // the later transitions for its event from being tried. So removing it can matter.
     const { chart } = this.model.processes.find((process) => process.role === role)!;
     return !nodesOf(chart).some(({ type }) => type === 'parallel');
+  }
+}
+
+const unsearched = { states: 0, violated: [], open: [], stepsReused: 0 };
+
+/** Runs a computation to its end. Returns undefined if its work exceeds `workMax`, however often it pauses. */
+function* withinWork<Result>(
+  computation: Pausable<Result, StatesFound>,
+  meter: WorkMeter,
+  workMax: number,
+): Pausable<Result | undefined, StatesFound> {
+  try {
+    for (let step = computation.next(); meter.work <= workMax; step = computation.next()) {
+      if (step.done === true) return step.value;
+      yield step.value;
+    }
+    return undefined;
+  } finally {
+    computation.return(undefined as never);
   }
 }
 
@@ -471,6 +534,7 @@ function* search(
   { statesMax, bytesMax, isPauseDue, isShortOfMemory = heapTest() }: SearchLimits,
   own: AsyncCheckOptions,
   settings: Omit<SchedulerSettings, 'policies'>,
+  meter: WorkMeter,
 ): Pausable<{ ledger: CheckLedger; outcome: CheckOutcome }, StatesFound> {
   let states = 0;
   const options: AsyncCheckOptions = {
@@ -486,6 +550,7 @@ function* search(
   const schedule = new Scheduler(model, options, { ...settings, policies: () => allPolicies });
   const work = schedule.run();
   for (let step = work.next(); ; step = work.next(step.value)) {
+    meter.work = schedule.ledger.work();
     if (step.done === true) return { ledger: schedule.ledger, outcome: step.value };
     yield states;
   }

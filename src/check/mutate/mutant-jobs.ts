@@ -21,6 +21,7 @@ export interface MutantQuestion {
   readonly mutant: Mutant & { readonly allowed?: string | undefined };
   readonly properties?: readonly string[] | undefined;
   readonly survives?: MutantOutcome | undefined;
+  readonly workMax?: number | undefined;
 }
 
 /**
@@ -65,7 +66,7 @@ export function mutantJudge(
   let current: SliceOptions<number> = {};
   const limits = { ...options, isPauseDue: () => current.isPauseDue?.() === true };
   return async (task: MutantTask, slices: SliceOptions<number>): Promise<Judged | undefined> => {
-    const { size, properties, survives } = task;
+    const { size, properties, survives, workMax } = task;
     current = slices;
     if (known === undefined || known.size !== size) {
       known?.original.release();
@@ -81,7 +82,12 @@ export function mutantJudge(
     );
     // A worker has less memory, so its search of the original may have ended early. It then can't judge the mutant.
     if (mutant === undefined || original.result.ending !== 'complete') return undefined;
-    const work = original.judge({ ...mutant, allowed: task.mutant?.allowed }, properties, survives);
+    const work = original.judge(
+      { ...mutant, allowed: task.mutant?.allowed },
+      properties,
+      survives,
+      workMax,
+    );
     const judged = await inSlices(work, slices);
     return judged && toSend(judged, original, mutant);
   };

@@ -44,7 +44,7 @@ export async function mutate(
 /** Like {@link mutate}, but the workers of a pool check some of the mutants. */
 export async function mutateWith(
   protocol: Protocol,
-  options: MutateOptions,
+  options: RetryingOptions,
   pool: JobPool<MutantTask> | undefined,
 ): Promise<MutateResult> {
   const run = new MutateRun(protocol, withPauses(options), pool);
@@ -67,6 +67,11 @@ export interface MutateOptions
    * end.
    */
   readonly isOutOfTime?: (() => boolean) | undefined;
+}
+
+interface RetryingOptions extends MutateOptions {
+  /** The work for all further sizes together, in the unit of `workOf`. Unlike time, it gives the same result each time. */
+  readonly retryWork?: number | undefined;
 }
 
 const optionKeys: Keys<MutateOptions> = {
@@ -209,17 +214,20 @@ class MutateRun {
   readonly #retries: Retry[] = [];
   #original: Pick<Original, 'result' | 'holding' | 'copiesMax' | 'comparedRuns'> | undefined;
   #stepsReused = 0;
+  #retryWorkLeft: number;
   #task: Omit<MutateProgress, 'caught' | 'states'>;
 
-  constructor(protocol: Protocol, options: MutateOptions, pool: JobPool<MutantTask> | undefined) {
+  constructor(protocol: Protocol, options: RetryingOptions, pool: JobPool<MutantTask> | undefined) {
     this.#pool = pool;
+    this.#retryWorkLeft = options.retryWork ?? Infinity;
     const sizes = Object.keys(protocol.sizes);
     const isChosen = Object.keys(options.parameters ?? {}).length > 0;
     const size = options.size ?? (isChosen ? undefined : sizes[0]);
     this.#declared = modelOf(protocol, { ...options, size });
     const model = withProbedHorizon(this.#declared);
     requireProperty(model, Object.keys(model.properties));
-    const later = options.isOutOfTime ? sizes.slice(sizes.indexOf(size ?? '') + 1) : [];
+    const later =
+      options.isOutOfTime || options.retryWork ? sizes.slice(sizes.indexOf(size ?? '') + 1) : [];
     this.#retrySizes = options.retrySizes ?? later;
     for (const name of options.retrySizes ?? []) modelOf(protocol, { size: name });
     this.#options = options;
@@ -346,10 +354,12 @@ class MutateRun {
     retry: { size: string; tried: number; why: Retry['why'] },
   ): Promise<boolean> {
     const { isOutOfTime = () => false, signal } = this.#options;
-    const stop = stopWhen(isOutOfTime, signal);
+    const stop = stopWhen(() => this.#retryWorkLeft < 0 || isOutOfTime(), signal);
     this.#task = { task: 'original', size: model.size, done: 0, total: waiting.length };
-    const original = await this.#checkOriginal(model, stop);
+    const original = await this.#checkOriginal(model, stop, this.#retryWorkLeft);
+    this.#retryWorkLeft = original === undefined ? -1 : this.#retryWorkLeft - original.work;
     if (original === undefined) return false;
+    const workMax = this.#retryWorkLeft === Infinity ? undefined : this.#retryWorkLeft;
     try {
       if (original.result.ending !== 'complete') {
         retry.why = 'the search of the original protocol was cut off';
@@ -372,7 +382,7 @@ class MutateRun {
         return {
           entry,
           mutant,
-          judgment: mutant && this.#start(original, retryOf(entry, mutant), stop),
+          judgment: mutant && this.#start(original, { ...retryOf(entry, mutant), workMax }, stop),
         };
       });
       for (const { entry, mutant, judgment } of this.#counting('mutants', started)) {
@@ -381,7 +391,9 @@ class MutateRun {
           continue;
         }
         const judged = await judgment!();
-        if (judged === undefined) return false;
+        // Workers may be ahead, but the mutants are paid for in order, as if one process checked them.
+        this.#retryWorkLeft -= judged?.work ?? 0;
+        if (judged === undefined || this.#retryWorkLeft < 0) return false;
         if (judged.outcome.kind === 'cut off') retry.why = 'the search was cut off';
         else {
           noteRetry(entry, judged, mutant, original.model);
@@ -404,9 +416,13 @@ class MutateRun {
   /**
    * Checks the unchanged model. Each worker checks it too, because the computed steps can't be sent between processes.
    */
-  async #checkOriginal(model: Model, stop: Stop | undefined): Promise<Original | undefined> {
+  async #checkOriginal(
+    model: Model,
+    stop: Stop | undefined,
+    workMax?: number,
+  ): Promise<Original | undefined> {
     if (stop?.aborted !== true) this.#pool?.prepare({ size: model.size });
-    const here = () => inSlices(Original.check(model, this.#options), this.#slices(stop));
+    const here = () => inSlices(Original.check(model, this.#options, workMax), this.#slices(stop));
     return startJob(this.#pool, { name: 'the protocol itself', here, stop })();
   }
 
@@ -415,12 +431,19 @@ class MutateRun {
     question: MutantQuestion,
     stop: Stop | undefined,
   ): PendingResult<Judged | undefined> {
-    const { mutant, properties, survives } = question;
+    const { mutant, properties, survives, workMax } = question;
     const { name, says, allowed } = mutant;
     const judgment = startJob(this.#pool, {
       name,
-      task: { size: original.model.size, mutant: { name, says, allowed }, properties, survives },
-      here: () => inSlices(original.judge(mutant, properties, survives), this.#slices(stop)),
+      task: {
+        size: original.model.size,
+        mutant: { name, says, allowed },
+        properties,
+        survives,
+        workMax,
+      },
+      here: () =>
+        inSlices(original.judge(mutant, properties, survives, workMax), this.#slices(stop)),
       receive: (sent: Judged) => received(sent, original, mutant),
       stop,
     });

@@ -32,7 +32,7 @@ export const mutateDeclaration = {
       options: {
         mutant: namesOption('check only these mutants, and print each as an entry for `mutations`'),
         retrySeconds: countOption(
-          'how many seconds to spend rechecking surviving mutants at the next sizes, as one worker would need them (default: 10)',
+          'how much work to spend rechecking surviving mutants at the next sizes, in approximate seconds of one core (default: 10)',
           0,
         ),
         statesMax: countOption(

@@ -12,7 +12,7 @@ import { modelChoices, openSpec } from '../options/model-options.ts';
 import { flagFor, memoryOptions, type CommandRun } from '../options/options.ts';
 import { exitCodes, type ExitCode } from '../exit.ts';
 import { withPool } from '../pool/command-pool.ts';
-import type { Pool } from '../load/processes/pool.ts';
+import type { JobPool } from '../../base/jobs.ts';
 import { specAddressOf } from '../pool/worker-messages.ts';
 import { textOptions } from '../terminal.ts';
 import { printText } from '../trace-files.ts';
@@ -27,7 +27,8 @@ export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
   const isJson = given.options.json === true;
   const isVerbose = given.options.verbose;
   const layout = textOptions(given);
-  const retrySeconds = given.options.retrySeconds ?? retrySecondsDefault;
+  // A unit of work takes about a microsecond.
+  const retryWork = 1e6 * (given.options.retrySeconds ?? retrySecondsDefault);
   const { mutation: _, ...choices } = await modelChoices(open);
   const shared = { ...choices, statesMax: given.options.statesMax };
   const options = { ...shared, mutants: given.options.mutant, ...memoryOptions(given) };
@@ -35,11 +36,8 @@ export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
   const started = performance.now();
   const result = await withPool(
     { given, service, textOf: progressText },
-    (visible, pool: Pool<MutantTask> | undefined) => {
-      const workMs = () => pool?.workMs() ?? performance.now();
-      const isOutOfTime = retrySeconds === 0 ? undefined : timeLimit(retrySeconds, workMs);
-      return mutateWith(found.protocol, { ...options, ...visible, isOutOfTime }, pool);
-    },
+    (visible, pool: JobPool<MutantTask> | undefined) =>
+      mutateWith(found.protocol, { ...options, ...visible, retryWork }, pool),
   );
   const seconds = Math.round(performance.now() - started) / 1000;
   if (isJson) await printText(jsonText(mutateJson(result, { spec: found.spec, seconds })));
@@ -51,12 +49,6 @@ export const mutateCommand: CommandRun<MutateInput> = async (typed) => {
   }
   return exitCodeFor(result);
 };
-
-/** Tells whether this many seconds of work have been done since it was first asked. More workers get there sooner. */
-function timeLimit(seconds: number, workMs: () => number): () => boolean {
-  let end: number | undefined;
-  return () => workMs() >= (end ??= workMs() + 1000 * seconds);
-}
 
 function firstUnnoticed({ mutants }: MutateResult) {
   const open = mutants.filter(({ outcome, allowed }) => outcome.kind === 'unnoticed' && !allowed);

@@ -107,11 +107,3 @@ it('gives up the jobs of its workers after a signal', async () => {
     undefined,
   ]);
 });
-
-it('counts the time of a job only after that of the jobs before it', async () => {
-  const { pool, runAll } = poolWith({});
-  let workMs = 0;
-  setTimeout(() => (workMs = pool.workMs()), 2500);
-  await runAll([3000, 1000, 1000]);
-  expect([workMs, pool.workMs()]).toEqual([2500, 5000]);
-});

@@ -85,9 +85,6 @@ export class Pool<Task> implements JobPool<Task> {
   #workersMax: number;
   #preparation: Task | undefined;
   #isClosed = false;
-  /** The jobs that {@link workMs} hasn't counted yet, the oldest first. */
-  readonly #uncounted: Entry<Task>[] = [];
-  #workMs = 0;
 
   constructor(options: PoolOptions<Task>) {
     const { workersMax, residentMax = Infinity } = options;
@@ -102,7 +99,6 @@ export class Pool<Task> implements JobPool<Task> {
         settle(value as never);
       };
       const entry: Entry<Task> = { job, resolve: ending(resolve), reject: ending(reject) };
-      this.#uncounted.push(entry);
       this.#enqueue(entry);
       // The caller may add longer jobs first.
       queueMicrotask(() => this.#dispatch());
@@ -113,13 +109,6 @@ export class Pool<Task> implements JobPool<Task> {
     this.#preparation = task;
     for (const { worker, doing } of this.#lanes) if (doing === 'preparing') worker.cancel();
     this.#dispatch();
-  }
-
-  /** How long one worker would have needed to get as far: the time of all jobs up to the oldest one without a result. */
-  workMs(): number {
-    while (this.#uncounted[0]?.ms !== undefined) this.#workMs += this.#uncounted.shift()!.ms!;
-    const startedMs = this.#uncounted[0]?.startedMs;
-    return this.#workMs + (startedMs === undefined ? 0 : performance.now() - startedMs);
   }
 
   /** A line for each job in a worker. */
@@ -155,8 +144,6 @@ export class Pool<Task> implements JobPool<Task> {
 
   #tick(): void {
     this.#options.onTick?.();
-    // This also forgets the jobs that are done.
-    this.workMs();
     for (const lane of this.#lanes) {
       const { worker, doing } = lane;
       if (typeof doing !== 'object' || !this.#isStopped(doing)) continue;
