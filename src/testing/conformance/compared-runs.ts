@@ -2,11 +2,12 @@
 import { FaultlineError } from '../../base/errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
-import type { ProcessId } from '../../protocol/role.ts';
+import type { Envelope, ProcessId } from '../../protocol/role.ts';
 import { nothingInside } from '../../engine/explore/stored-checks.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
 import { SpecError, traceAlong, type Trace } from '../../engine/verdict/trace.ts';
 import type { VisitedParts } from '../../traces/logs/coverage-record.ts';
+import { messagesIn } from '../../traces/simulation/traffic.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { traceText } from '../../api/reports.ts';
 import { ChosenRuns, type FoundInRun } from '../../searches/walks/chosen-runs.ts';
@@ -274,7 +275,7 @@ export class ConformanceRunner {
   report(found: string): ConformanceError {
     const { run, expectation, error } = this.difference!;
     const { id } = expectation.process.declaration;
-    const trace = this.#trace(run);
+    const trace = withEverySend(this.#trace(run), run.steps);
     const where = run.steps.length === 0 ? 'when it starts' : `in step ${run.steps.length}`;
     const ignored = expectation.step?.taken === false ? ' The chart ignores this event.' : '';
     const message = [
@@ -319,6 +320,25 @@ export class ConformanceRunner {
     warnOfAnswers([...this.#answered]);
     return { ...this.#counts, unjudged: [...this.#open] };
   }
+}
+
+/**
+ * Adds the messages that a step sends without changing the network, such as a repetition of one that is still in flight.
+ * An implementation has to send them, too.
+ */
+function withEverySend(trace: Trace, taken: readonly RunStep[]): Trace {
+  const steps = trace.steps.map((step, at) => {
+    const { process, step: local } = taken[at]!;
+    // A crash or a partition may keep a message from leaving, which the diagram shows by itself.
+    if (local === undefined || step.action.kind === 'crash' || step.state.partition) return step;
+    const shown = messagesIn(step.changes, 'sent');
+    const unseen = local.emissions
+      .map(({ event }) => ({ ...event, from: process!.declaration.id }) as Envelope)
+      .filter(({ type, to }) => to && !shown.some((one) => one.type === type && one.to === to))
+      .map((message) => ({ kind: 'sent' as const, message }));
+    return { ...step, changes: [...step.changes, ...unseen] };
+  });
+  return { ...trace, steps };
 }
 
 /** The first paragraph of a {@link ConformanceError}. */

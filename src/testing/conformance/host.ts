@@ -84,6 +84,7 @@ class Life {
   readonly timers: HostTimers;
   /** As JSON. */
   #disk: string | undefined;
+  readonly #diskAtStart: string | undefined;
   readonly #sent: EventData[] = [];
   #process: HostedProcess | undefined;
   readonly #scope: TestScope | undefined;
@@ -105,6 +106,7 @@ class Life {
     if (handlers !== undefined) handlers.isBehind = (step) => this.#isBehind(step);
     this.#scope = handlers?.scope;
     this.#disk = before === undefined ? undefined : before.#disk;
+    this.#diskAtStart = this.#disk;
   }
 
   start(create: (host: Host) => HostedProcess | Promise<HostedProcess>): void {
@@ -194,10 +196,23 @@ class Life {
     const timers = findError(() => this.timers.compare(step));
     const data = findError(() => this.#compareData(step));
     if (timers && data) addToMessage(timers, `\n${data.message}`);
-    if (timers) throw timers;
-    if (data) throw data;
+    const error = timers ?? data;
+    if (error) throw this.#afterRestart(step, error) ?? error;
     this.#sent.length = 0;
     return this.#process!.look?.(step) as void | Promise<void>;
+  }
+
+  /** A difference at a restart mostly comes from the disk, whatever its symptom is. */
+  #afterRestart({ cause }: ExpectedStep, error: Error): Error | undefined {
+    const input = cause.kind === 'start' ? cause.input : undefined;
+    const { recovered } = (input ?? {}) as { readonly recovered?: unknown };
+    if (recovered === undefined) return undefined;
+    const disk =
+      this.#diskAtStart === undefined ? 'an empty disk' : `the disk ${this.#diskAtStart}`;
+    return new Error(
+      `It restarts from ${disk}, and the chart from its durable data ${JSON.stringify(recovered)}. If the disk lacks some of that, an earlier step didn't save it.\n${error.message}`,
+      { cause: error },
+    );
   }
 
   #compareData(step: ExpectedStep): void {
