@@ -68,7 +68,7 @@ const sharedExits = [
   '| code | meaning |',
   '| --- | --- |',
   "| 2 | The command line or an input is invalid, or Faultline can't use a file, port or process. |",
-  '| 130 | Ctrl-C, SIGTERM or SIGHUP stopped the command. `check`, `walk`, `mutate` and `validate` first print their results so far, and `docs` keeps its finished checks. |',
+  '| 130 | Ctrl-C, SIGTERM or SIGHUP stopped the command. `check`, `walk`, `run`, `mutate` and `validate` first print their results so far, and `docs` keeps its finished checks. |',
   '| 141 | The program that reads the output, such as `head`, closed the pipe. |',
 ];
 

@@ -162,7 +162,7 @@ function parseFor(
   ]);
   const letters = new Map([['h', 'help']]);
   if (isFree('v') && isFree('version')) letters.set('v', 'version');
-  return parseArgv(argv, { switches, letters });
+  return parseArgv(argv, { switches, letters, parameters });
 }
 
 function namesOf(name: string, { alias }: OptionDeclaration): readonly string[] {

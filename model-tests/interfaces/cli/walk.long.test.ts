@@ -110,7 +110,8 @@ unchecked.
       },
     });
     expect(code).toBe(130);
-    expect(stdout).toContain('No violation found. The walks were interrupted;');
+    expect(stdout).toContain('Unknown. The walks were interrupted after ');
+    expect(stdout).not.toMatch(/no violation found/i);
   });
 
   it.each([

@@ -234,7 +234,7 @@ async function report(
     const ending = tally.ending(explained);
     lines.push(...ending.lines, ...(interruption === undefined ? [] : [interruption]));
     await printText(`${lines.join('\n')}\n`);
-    return ending.code;
+    return interruption === undefined ? ending.code : exitCodes.interrupted;
   }
   lines.push(`✓ ${explained}`);
   const property = resultOf(violated, model.properties[violated] as Property, followed);

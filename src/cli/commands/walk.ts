@@ -4,7 +4,7 @@ import { counted, grouped, jsonText } from '../../report/text-layout.ts';
 import { walkJson, walkText } from '../../api/reports.ts';
 import type { JobPool } from '../../base/jobs.ts';
 import { walkInBatches } from '../../check/walk-batches.ts';
-import type { AsyncWalkOptions, WalkOptions } from '../../check/run-walks.ts';
+import type { AsyncWalkOptions, WalkOptions, WalkResult } from '../../check/run-walks.ts';
 import { betweenSlices } from '../../searches/slices.ts';
 import { wrapBeforeLibraries } from '../../testing/programs/globals.ts';
 import { modelForRuns, needsLiveRuns, type Model } from '../../protocol/model.ts';
@@ -39,13 +39,14 @@ export const walkCommand: CommandRun<WalkInput> = async (typed) => {
     isLive || protocol.machine !== undefined
       ? undefined
       : ({ command: 'walk', ...(await specAddressOf(found)), choices } as const);
-  const result = await withPool(
+  const walked = await withPool(
     { given, service, textOf: progressText },
     (visible, pool: JobPool<WalkOptions> | undefined) =>
       isLive
         ? walkLive(model, { ...plan, ...visible }, inShell(argv))
         : walkInBatches(model, { ...plan, ...visible }, found, pool),
   );
+  const result = walked.ending === 'interrupted' ? asUnfinished(walked) : walked;
   const seconds = Math.round(performance.now() - started) / 1000;
   const json = isJson ? () => walkJson(result, { seconds, spec }) : undefined;
   const text = () => walkText(result, { ...textOptions(given), seconds });
@@ -60,6 +61,13 @@ export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   }
   return exitCodeOf(result);
 };
+
+/** Walks that Ctrl-C has ended keep their violations, but pass nothing. */
+function asUnfinished(result: WalkResult): WalkResult {
+  const unlessPassed = <Judged extends { readonly verdict: string }>(one: Judged): Judged =>
+    one.verdict === 'no violation found' ? { ...one, verdict: 'unknown' } : one;
+  return { ...unlessPassed(result), properties: result.properties.map(unlessPassed) };
+}
 
 /** Walks through a model with programs or connections. */
 async function walkLive(model: Model, options: AsyncWalkOptions, command: string) {

@@ -12,7 +12,7 @@ import {
 } from '#esbuild';
 import { moduleUrl, ownFolder } from '../../base/package-files.ts';
 import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
-import { userFiles } from './user-files.ts';
+import { resolveVariable, userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
 
 /** An ES module. */
@@ -53,8 +53,8 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     platform: 'node',
     // Later syntax, such as `using`, becomes plain calls, which the analyses of a chart's functions can follow.
     target: 'node20',
-    // Otherwise esbuild adds "module", which Node doesn't know.
-    conditions: ['node'],
+    // Those of Node. Without a list, esbuild adds "module", which Node doesn't know.
+    conditions: ['node', 'module-sync'],
     // A chart shows the names of the functions in it.
     keepNames: true,
     jsx: 'automatic',
@@ -64,6 +64,7 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     define: {
       'import.meta.env': JSON.stringify(viteVariables(folder)),
       'import.meta.glob': '$glob',
+      'import.meta.resolve': resolveVariable,
       ...gaps?.globals,
     },
     plugins: [
@@ -140,11 +141,17 @@ export function browserPlugins(path: string, draft?: string): readonly Plugin[] 
 
 /**
  * CommonJS that is bundled loads packages with `require`, which an ES module lacks. Vite's `import.meta.glob` mostly lists
- * pictures and pages, which no machine depends on: it finds none.
+ * pictures and pages, which no machine depends on: it finds none. `$resolve` is `import.meta.resolve` for any importer.
  */
 function requireFrom(path: string): string {
   const from = JSON.stringify(pathToFileURL(path).href);
-  return `import{createRequire as $createRequire}from"node:module";const require=$createRequire(${from});const $glob=()=>({});`;
+  return [
+    'import{createRequire as $createRequire,registerHooks as $registerHooks}from"node:module";',
+    `const require=$createRequire(${from});const $glob=()=>({});`,
+    'const $resolve=(path,parentURL)=>{',
+    'const hooks=$registerHooks({resolve:(one,context,next)=>next(one,{...context,parentURL})});',
+    'try{return import.meta.resolve(path)}finally{hooks.deregister()}};',
+  ].join('');
 }
 
 /** Makes the addresses in a source map absolute, because the bundle runs from another folder. */

@@ -108,11 +108,12 @@ export function importedCode(): string {
     .join('');
 }
 
-/** Whether one of the imported files has a key `types`. If not, the TypeScript compiler isn't worth its seconds. */
+/**
+ * False only if the imported files can't declare `types`, because they never contain that word. The TypeScript compiler
+ * then isn't worth its seconds. Otherwise, only the compiler decides.
+ */
 export function mayDeclareTypes(): boolean {
-  return [...bundles.values()].some(({ code }) =>
-    /[{,]\s*"?types"?\s*[:,}]|\*\/\s*types\b/.test(code),
-  );
+  return [...bundles.values()].some(({ code }) => code.includes('types'));
 }
 
 /** Where the user has written a function of an imported file. Undefined for any other function. */

@@ -1,5 +1,3 @@
-import crypto from 'node:crypto';
-import { syncBuiltinESMExports } from 'node:module';
 import { setImmediate } from 'node:timers/promises';
 import { ownFolder, watchingModules } from '../../base/package-files.ts';
 import { FaultlineError } from '../../base/errors.ts';
@@ -170,26 +168,11 @@ function detach(loaded: WatchedSpec): () => void {
   };
 }
 
-/** What a single machine gets instead of Node's random values. */
-const notRandom = {
-  randomBytes: (size: number) => Buffer.alloc(size),
-  randomFillSync: (buffer: unknown) => buffer,
-  randomInt: (...range: number[]) => {
-    const [min = 0, max = 0] = range.length === 1 ? [0, ...range] : range;
-    return min + Math.floor(Math.random() * (max - min));
-  },
-  randomUUID: () => globalThis.crypto.randomUUID(),
-};
-
 function watchProcess(): void {
   refuseTakenClocks();
   refuseInSteps(process, 'exit', () =>
     refusal(`process.exit()${originOf(new Error().stack ?? '').place}`, 'exit')(),
   );
-  for (const name of ['randomBytes', 'randomFillSync', 'randomInt', 'randomUUID'] as const) {
-    refuseInSteps(crypto, name, refusal(`crypto.${name}()`, 'clock', notRandom[name]));
-  }
-  syncBuiltinESMExports();
   process.on('exit', () => {
     const early = isEnding() ? undefined : earlyEnd(new Error().stack ?? '');
     if (early !== undefined) process.exitCode = reportFailure(early);

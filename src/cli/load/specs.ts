@@ -131,9 +131,10 @@ async function notesFrom(
 
 /** The same machine with generated values of its declared types. The compiler is loaded only if values or event types were generated. */
 async function withDeclaredTypes(
-  { protocol: { machine, title }, file, notes }: Pick<FoundSpec, 'protocol' | 'file' | 'notes'>,
+  { protocol, file, notes }: Pick<FoundSpec, 'protocol' | 'file' | 'notes'>,
   exports: Exports,
 ): Promise<Partial<Pick<FoundSpec, 'protocol' | 'notes'>>> {
+  const { machine, title } = protocol;
   if (machine === undefined || notes?.types !== undefined) return {};
   const { events = [], input, actors = {} } = machine.assumed;
   const isMadeUp = events.length > 0 || input !== undefined || Object.keys(actors).length > 0;
@@ -143,7 +144,10 @@ async function withDeclaredTypes(
   const { readTypes } = await import('./project/read-types.ts');
   const isDefault = !(title in exports) && exportsOf(exports, machine.chart).includes('default');
   const [declared] = await readTypes([{ file, name: isDefault ? 'default' : title }]);
-  if (declared?.values === undefined) return {};
+  if (declared?.values === undefined) {
+    const untyped = declared?.fix && { why: declared.whyUnknown, fix: declared.fix };
+    return untyped ? { protocol: { ...protocol, machine: { ...machine, untyped } } } : {};
+  }
   const typed = { ...notes, types: declared.values };
   const { unloaded } = machine;
   return {

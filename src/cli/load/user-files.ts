@@ -85,14 +85,18 @@ const places = {
   __filename: pathVariable,
 } as const;
 
+/** The variable of each file that resolves paths from that file. It needs a bundle that defines `$resolve`. */
+export const resolveVariable = 'faultline$resolve';
+
 /** Declares the variables of {@link places}, without moving any line. */
 function withPlaces(text: string, path: string): string {
   if (!/\bimport\s*\.\s*meta\b|__dirname|__filename/.test(text)) return text;
   const declared = [...new Set(Object.values(places))].map(
     ([variable, valueOf]) => `var ${variable}=${JSON.stringify(valueOf(path))};`,
   );
+  const resolve = `var ${resolveVariable}=(path)=>$resolve(path,${places['import.meta.url'][0]});`;
   // A hashbang is allowed only at the very start.
-  return declared.join('') + (text.startsWith('#!') ? '//' : '') + text;
+  return declared.join('') + resolve + (text.startsWith('#!') ? '//' : '') + text;
 }
 
 /**

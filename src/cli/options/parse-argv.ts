@@ -15,6 +15,8 @@ export interface OptionSyntax {
   readonly switches: ReadonlySet<string>;
   /** The option that each letter stands for. */
   readonly letters: ReadonlyMap<string, string>;
+  /** The parameters of the spec, once it is loaded. `--no-write-back` sets one that is named `noWriteBack`. */
+  readonly parameters?: readonly string[];
 }
 
 /**
@@ -24,7 +26,7 @@ export interface OptionSyntax {
  */
 export function parseArgv(
   argv: readonly string[],
-  { switches, letters }: OptionSyntax,
+  { switches, letters, parameters = [] }: OptionSyntax,
 ): ParsedArgv {
   const { tokens } = parseArgs({ args: withInlineValues(argv), strict: false, tokens: true });
   const args: string[] = [];
@@ -33,7 +35,13 @@ export function parseArgv(
   for (const [at, token] of tokens.entries()) {
     if (isWord(token) && at !== valueAt) args.push(token.value);
     if (token.kind !== 'option') continue;
-    const off = withoutNo(token.name);
+    const negated = withoutNo(token.name);
+    const isKnown = (name: string) => switches.has(name) || parameters.includes(name);
+    // Before the spec is loaded, an unknown option with a value can only be meant for a parameter.
+    const isParameter =
+      parameters.includes(camelCase(token.name)) ||
+      (token.value !== undefined && !isKnown(camelCase(negated ?? '')));
+    const off = isParameter ? undefined : negated;
     const spelling = letters.get(off ?? token.name) ?? off ?? token.name;
     const name = camelCase(spelling);
     if (off !== undefined) {

@@ -110,6 +110,8 @@ function verdictText(result: ExplainedWalks): string {
   const { verdict, properties } = result;
   if (verdict === 'violated') return `Violated. ${endingText(result)}.`;
   if (verdict === 'unknown') {
+    if (result.ending === 'interrupted')
+      return `Unknown. The walks were interrupted after ${counted(result.walks, 'walk')}.`;
     const hasReasons = result.live !== undefined || properties.some(({ why }) => why !== undefined);
     if (hasReasons && result.steps > 0) return 'Unknown. See the reasons above.';
     const why = result.steps === 0 ? 'took no step' : 'could judge no property';

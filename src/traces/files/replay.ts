@@ -201,11 +201,21 @@ function take(
     changes,
     state,
   });
-  // The fields of a message can be in a different order than in the file.
-  const label = labelOf(step.action);
+  const labels = [step.action, found.action].map(labelOf);
+  const label = labels.some((one) => wordsOf(one) === wordsOf(step.label))
+    ? step.label
+    : labels[0]!;
   if (label === step.label && jsonKey(comparable(changes)) === jsonKey(comparable(step.changes)))
     return;
   throw otherwise(step, { label, changes: changes.map(withoutWords) }, path.steps.length);
+}
+
+/** The words of a label in any order. Its fields follow the keys of a message, which a formatter may have sorted. */
+function wordsOf(label: string): string {
+  return label
+    .split(/[\s,(){}[\]]+/)
+    .sort()
+    .join(' ');
 }
 
 /**
