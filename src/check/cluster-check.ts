@@ -3,7 +3,9 @@ import { listBudgets, noteExceeded } from '../protocol/budgets.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { finishedSearch } from '../searches/sliced-search.ts';
-import { portablePolicies } from './schedule/portable-policies.ts';
+import { undismissedViolationsIn } from './ledger.ts';
+import { ledgerOf } from './outcome-entries.ts';
+import { allPolicies } from './schedule/all-policies.ts';
 import { plainPolicy } from './schedule/policies/plain.ts';
 import { runSchedule } from './schedule/schedule.ts';
 import { withPauses } from './given-options.ts';
@@ -38,18 +40,19 @@ export async function searchTogether(model: Model, options: ClusterOptions): Pro
   const run = new ClusterRun(probed, withAids(options));
   await run.run();
   const outcome = run.outcome();
-  // Unless Faultline has chosen the horizon, the cluster's search is the whole check.
-  if (model.time.horizon === probed.time.horizon || outcome.ending === 'interrupted')
-    return outcome;
-  // The model reads the clock, so further searches must cover the time beyond the horizon. Each process of the cluster
+  const { horizon } = probed.time;
+  if (horizon === undefined || outcome.ending === 'interrupted') return outcome;
+  const isDeclared = model.time.horizon !== undefined;
+  if (isDeclared && undismissedViolationsIn(ledgerOf(outcome)).length === 0) return outcome;
+  // The verdict depends on the time beyond the horizon, so further searches must cover it. Each process of the cluster
   // runs these by itself, so that all reach the same verdict.
   return runSchedule(
     model,
     { ...options, onProgress: undefined, pause: undefined },
     {
-      policies: () => portablePolicies,
+      policies: () => allPolicies,
       first: { ...plainPolicy, runsAlone: true, start: () => finishedSearch(outcome) },
-      horizon: probed.time.horizon,
+      horizon,
     },
   );
 }

@@ -94,9 +94,7 @@ export async function contradictions(
   try {
     const { properties } = await check(protocol, plain);
     return plain.properties.flatMap(({ name, kind, verdict: right }) => {
-      const { verdict, unconfirmed } = properties.find((one) => one.name === name)!;
-      // Only zones confirm a deadlock at the horizon, and a search that runs alone has none.
-      if (right === 'violated' && unconfirmed !== undefined) return [];
+      const { verdict } = properties.find((one) => one.name === name)!;
       const isSafety = ['invariant', 'stepInvariant', 'reachable', 'deadlockFree'].includes(kind);
       const isOpen = ['unknown', 'no violation found', 'holds in bounds'].includes(verdict);
       const mayBeOpen = isPartial ? isOpen : verdict === 'unknown' && !isSafety;

@@ -5,7 +5,7 @@ import type { SymbolicTuning } from '../../../src/searches/symbolic/symbolic-run
 import { isLiveness } from '../../../src/protocol/property.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import { modelToCheck } from '../../../src/check/check-run.ts';
-import { portablePolicies } from '../../../src/check/schedule/portable-policies.ts';
+import { allPolicies } from '../../../src/check/schedule/all-policies.ts';
 import { symbolicAlonePolicy } from '../../../src/check/schedule/policies/symbolic.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { SymbolicSearch } from '../../../src/searches/symbolic/adapter.ts';
@@ -22,7 +22,7 @@ export async function withDiagrams(
 ): Promise<CheckResult> {
   const search: Search = (model) =>
     runSchedule(model, options, {
-      policies: () => portablePolicies,
+      policies: () => allPolicies,
       first: {
         ...symbolicAlonePolicy,
         start: ({ model: timed }) =>
