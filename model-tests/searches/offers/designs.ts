@@ -156,6 +156,17 @@ export const busyServerWithClock = design(
   properties: ({ eventually }) => ({ served: eventually('served', (view) => view.process('client').matches('done')) }),`,
 );
 
+/** Once it is greedy, the holder renews its lease forever, and never releases it. */
+export const renewedLease = design(
+  `const renew = assign({ until: () => Date.now() + 3000 });
+  const holder = createMachine({ context: { until: 0 }, initial: 'holding', states: {
+    holding: { entry: renew, on: { keep: 'greedy' }, after: { 2000: 'released' } },
+    greedy: { entry: renew, after: { 2000: [{ guard: ({ context }) => Date.now() < context.until, target: 'greedy', reenter: true }, 'released'] } },
+    released: {} } });`,
+  `roles: () => ({ holder: role(holder, { stimuli: ['keep'] }) }), time: { timeouts: 'timed', tick: 1000 },
+  properties: ({ eventually }) => ({ free: eventually('released', (view) => view.process('holder').matches('released')) }),`,
+);
+
 /** Each key restarts the timer that saves. Its delay has too many ticks for a search in ticks to come first. */
 export const debouncedEditor = design(
   `const editor = createMachine({ initial: 'dirty', states: {

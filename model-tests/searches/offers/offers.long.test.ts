@@ -84,6 +84,11 @@ describe('A bound that Faultline has chosen', () => {
     );
   });
 
+  it('earns no tick for a number of faults', async () => {
+    const { code, text } = await check(designs.growingLog(), '--faults-up-to', '1');
+    expect([code, text]).toEqual([3, expect.stringMatching(/… 0 faults: .* not fully explored/)]);
+  });
+
   it('fails a test, with the line to paste', () => {
     const chart = createMachine({
       context: { keys: [] as string[] },
@@ -117,9 +122,14 @@ describe('A declared bound', () => {
     }
   });
 
-  it('hides no livelock of a chart that reads the clock', async () => {
-    const { code } = await check(designs.busyServerWithClock(), '--budget', 'client.retry=3');
-    expect(code).toBe(1);
+  it.each([
+    ['a budget', designs.busyServerWithClock, '--budget client.retry=3'],
+    ['a horizon', designs.busyServerWithClock, '--horizon 20'],
+    ['a horizon, with diagrams', designs.busyServerWithClock, '--horizon 20 --symbolic'],
+    ['a horizon, in a cycle of leases', designs.renewedLease, '--horizon 12'],
+  ])('hides no livelock of a chart that reads the clock: %s', async (_, design, options) => {
+    const { code, text } = await check(design(), ...options.split(' '));
+    expect([code, text]).toEqual([1, expect.stringContaining('repeat forever')]);
   });
 
   it('is searched to its end, however high it is', async () => {
@@ -148,7 +158,8 @@ describe('A declared bound', () => {
     ['age >= 45_000', 0],
     ['age < 3000', 1],
   ])('on time causes no deadlock of its own: %s', async (window, expected) => {
-    expect((await check(designs.blockedWorker(window)())).code).toBe(expected);
+    for (const search of [[], ['--symbolic']])
+      expect((await check(designs.blockedWorker(window)(), ...search)).code).toBe(expected);
   });
 
   it('says which faults were not tried', async () => {

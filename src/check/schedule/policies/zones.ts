@@ -6,11 +6,12 @@
 import { scriptsOfFunctions } from '../../../engine/functions/function-internals.ts';
 import { hasLeftConstraint, timeAfter } from '../../../engine/system/time/horizon.ts';
 import type { Model } from '../../../protocol/model.ts';
+import type { Ledger } from '../../../searches/ledger-entry.ts';
 import { askingOnly } from '../../../searches/sliced-search.ts';
 import { ZoneSearch } from '../../../searches/zones/adapter.ts';
 import { isZoneProperty } from '../../../searches/zones/scope.ts';
 import { missesMoments } from '../../outcome-entries.ts';
-import { hasManyTicks, resultsFrom, undismissedViolationsIn } from '../../ledger.ts';
+import { hasManyTicks, ofKind, resultsFrom, undismissedViolationsIn } from '../../ledger.ts';
 import type { CheckLedger } from '../check-ledger.ts';
 import { furtherVariant } from '../create-variants.ts';
 import { favorsPlain, needsHelp } from '../needs-help.ts';
@@ -47,20 +48,32 @@ export const zonesPolicy: SearchPolicy = {
     });
   },
   share: (search) => (search.work < leadWorkOf(search) ? shares.lead : shares.background),
-  ends: ({ variant: { ledger } }) => {
+  ends: (search) => {
+    const { ledger } = search.variant;
     if (isNeedless(ledger)) return true;
+    // The user's horizon keeps the check short, so zones don't go on in the background just to look for a livelock.
+    if (ledger.model.time.horizon !== undefined && search.work >= leadWorkOf(search))
+      return undismissedViolationsIn(ledger.entries).length === 0;
     // Zones end if a search in ticks has visited all states, and no run between two ticks could change a verdict.
     return ledger.hasAllStates && !canAddMoments(ledger);
   },
   evict: (_, sliced) => ({ outcome: sliced.giveUp!(), state: 'abandoned' }),
 };
 
-/** With the user's horizon, zones get the model for all time, and only the properties that are violated at the horizon. */
+/** With the user's horizon, zones get the model for all time, and only the properties that the horizon leaves in doubt. */
 function modelForZones({ model, entries }: CheckLedger): Model {
   const { horizon, ...time } = model.time;
   if (horizon === undefined) return model;
-  const suspected = undismissedViolationsIn(entries).map(({ property }) => property);
-  return { ...askingOnly(model, suspected), time };
+  return { ...askingOnly(model, doubtfulAtHorizon(entries)), time };
+}
+
+/**
+ * The properties that are violated at the user's horizon, or whose goal gets out of reach before it. A loop that stores
+ * the time never repeats a state in ticks, so only zones can tell it from a wait that the horizon has cut off.
+ */
+function doubtfulAtHorizon(entries: Ledger): readonly string[] {
+  const outOfReach = ofKind(entries, 'no run').filter(({ notes }) => notes?.cutOff?.trace);
+  return [...undismissedViolationsIn(entries), ...outOfReach].map(({ property }) => property);
 }
 
 /**
@@ -73,9 +86,7 @@ function mayStartAgain(last: ScheduledSearch): boolean {
 }
 
 function isDue(ledger: CheckLedger): boolean {
-  // With the user's horizon, zones only look at the later times that a deadlock or a cycle at the horizon depends on.
-  if (ledger.model.time.horizon !== undefined)
-    return undismissedViolationsIn(ledger.entries).length > 0;
+  if (ledger.model.time.horizon !== undefined) return doubtfulAtHorizon(ledger.entries).length > 0;
   // If a delay isn't a multiple of the tick, no search in ticks can run, so zones start at once.
   // This rule changes the schedule in `model-tests/searches/zones/zones.long.test.ts`.
   if (ledger.oddDelay !== undefined) return true;
