@@ -76,7 +76,9 @@ export function outcomeOf(ledger: CheckLedger): CheckOutcome {
     model: { ...main.model, properties: ledger.model.properties },
     ledger: entries,
     properties,
-    isBounded: main.isBounded || hasOnlyGrids(ledger) || properties.some((one) => one.copiesMax),
+    isBounded:
+      !hasProofByZones(ledger) &&
+      (main.isBounded || hasOnlyGrids(ledger) || properties.some((one) => one.copiesMax)),
     ending,
     ...(isTimeUp && ledger.options.isTimeUp?.() === true && { isTimeUp }),
     ...(hasGivenUp && verdict !== 'violated' && { hasGivenUp }),
@@ -140,6 +142,12 @@ function judged(ledger: CheckLedger, preferred?: Variant): Judged {
 
 function isMaybeLonger(entry: FoundRun | NoRun): boolean {
   return entry.kind === 'run' && !entry.isShortest;
+}
+
+/** Whether zones have covered all runs. The limits of the search whose counts are reported then don't matter. */
+function hasProofByZones(ledger: CheckLedger): boolean {
+  const outcome = ledger.last('zones')?.first?.outcome;
+  return outcome?.isExplored === true && !outcome.isBounded;
 }
 
 /** Whether the model can act between two ticks or after the horizon, and no search has covered those moments. */
