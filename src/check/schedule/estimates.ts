@@ -53,7 +53,6 @@ export function isAhead(search: ScheduledSearch): boolean {
   const deepest = deepestOf(running.filter(decidesAllOpen));
   // If the symbolic search is far faster than the plain search, it is ahead. The deepest search that uses a reduction
   // stays ahead beside it: each of its states stands for an unknown number of others, so the two can't be compared.
-  // This rule changes the schedule of `check specs/examples/growing/read-index.ts --fixed`.
   if (symbolic !== undefined && leadsBy(symbolicLeadFactor, symbolic))
     return search === symbolic || (search === deepest && deepest !== variant.first);
   return search === (deepest ?? symbolic ?? search);
@@ -69,7 +68,6 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   if (search === variant.first || policy.proves !== 'all states') return false;
   const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
   // A prover's trial ends after a fixed amount of work. The symbolic search gets more if it is far ahead.
-  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
   // If ever more messages can be in flight, a search that stores each copy can't finish. So it doesn't get the extra
   // work with which a new prover shows how fast it is.
@@ -115,7 +113,6 @@ export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolea
   if (model.network.order !== 'unordered') return false;
   // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp all differ, so no
   // other search sees a loop that adds copies of one message.
-  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
     return true;
   // Prefer the search that drops obsolete messages as the judge of whether messages pile up. The plain search keeps

@@ -47,7 +47,6 @@ export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) =>
   if (first!.state === 'abandoned' && running.length === 0) return true;
   // If something keeps growing and Faultline may bound the runs, the variant doesn't give up here, because that would
   // also end its search within that bound. That search has its own limits on work.
-  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (mayChooseBound(variant)) return false;
   // Even a variant with little hope of a result gets some work, in which it may find a bug.
   // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js`.

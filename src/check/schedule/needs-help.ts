@@ -33,7 +33,6 @@ export function needsHelp(variant: Variant): boolean {
   // This rule changes the schedule of `check specs/examples/retries/slots.ts`.
   if (plain.knows('unbounded messages')) return true;
   // If the climb has seen ever more messages in flight, the plain search can't finish, so it needs help.
-  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (variant.ledger.fact('growth')?.growth.isOfMessages === true) return true;
   // A variant with aging gets no help just for being slow: the helpers that speed up a finite model, such as the
   // symbolic search, don't support aging.

@@ -55,7 +55,6 @@ export function helperPolicy({
     dueOn: (ledger) =>
       variantsNeedingHelp(ledger).filter((variant) => {
         // A helper that doesn't support aging only joins the search of the user's own model.
-        // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
         if (!allowsAging && !variant.isPrimary) return false;
         // A prover of all states doesn't start if the data of a process keeps growing, because it could never finish.
         // This rule changes the schedule of `check specs/examples/growing/election.ts`.
@@ -107,7 +106,6 @@ export function shareOfProver(search: ScheduledSearch): WorkShare {
   if (needsBound(variant)) return shares.background;
   // If checks with budgets are under way, the search up to the horizon runs in the background: they cover more time, so
   // they will give the result.
-  // This rule changes the schedule of `check specs/examples/thresholds/backup-retention.js --fixed`.
   if (isSurpassedByBudgets(variant)) return shares.background;
   const isFavorite = favorsPlain(variant) ? search === variant.first : isAhead(search);
   const { weight } = isFavorite ? shares.full : shares.trailing;

@@ -27,7 +27,6 @@ export const budgetsPolicy: SearchPolicy = {
     if (earlier.length > 0 || ledger.stop !== undefined || ledger.isFinal) return [];
     // While zones or a new prover get nearly all the work, budgets wait: that search may still give a proof without
     // them.
-    // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
     if (ledger.hasLeader) return [];
     return needsBudgets(ledger) ? [furtherVariant(ledger, 'budgets', ledger.model)] : [];
   },
@@ -55,7 +54,6 @@ function needsBudgets(ledger: CheckLedger): boolean {
   if (ledger.hasAllRuns || ledger.isDecidedByAging) return false;
   // No budgets are needed if the model is decided, even if only for a limited number of copies of each message. That
   // result covers any number of retries, which a budget for the retry timer wouldn't.
-  // This rule changes the schedule of `check specs/examples/retries/slots.ts --fixed`.
   if (primary.timing === 'declared' && primary.isDecided) return false;
   // If the climb has shown that a value keeps growing, and no proof is expected, budgets are needed.
   // This rule changes the schedule of `check specs/examples/growing/election.ts`.
@@ -81,7 +79,6 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
   const nextFits = (workMax: number) =>
     completed.nextWork < Math.min(workMax, callersMax) && ownWork < overrunFactor * workMax;
   // After that, the budgets rise only while the next check is expected to be cheap.
-  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (nextFits(usual)) return true;
   const isMissed = (name: string) => !completed.reached().has(name);
   // If another search has taken a transition that no run within the budgets takes, a higher budget may show a bug, so

@@ -140,7 +140,6 @@ function weightInBackground(search: ScheduledSearch): number {
   if (trend?.isRising === true)
     return search.knows('likely growth') ? shares.full.weight : weights.rising;
   // If the climb has done its planned runs, or no value rises, it gets almost no work.
-  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (trend?.isFinal === true || (trend?.isFlat === true && !ledger.knows('possible growth')))
     return weights.idle;
   // If other searches wait to hear whether the model is infinite, the climb gets a full share for its first runs.
@@ -197,7 +196,6 @@ function hasChosenLimit(ledger: CheckLedger): boolean {
   const aged = ledger.last('aging');
   // This check chooses no budgets or bound of its own if the user has set a bound, if the model is a mutant, or if an
   // outer check has already chosen the budgets.
-  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if ((eventsMax ?? depthMax ?? mutant ?? ledger.settings.hasChosenBudgets) !== undefined)
     return false;
   if (ledger.isCoveredInBudgets) return true;

@@ -206,7 +206,6 @@ function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | u
 function needsMoreTime(ledger: CheckLedger, variant: Variant | undefined): boolean {
   // More time only helps a decided variant whose runs weren't cut short. A bound on events or on the depth would keep
   // the runs from reaching any later time.
-  // This rule changes the schedule of `check specs/examples/growing/abp.ts --fixed`.
   if (variant?.isDecided !== true || !variant.hasUncutRuns) return false;
   // If a violation in whole ticks is still standing, more time doesn't help: only a shorter tick can dismiss it.
   const suspected = undismissedViolationsIn(ledger.entries);

@@ -29,7 +29,6 @@ export const longWalksPolicy: SearchPolicy = {
   share: ({ variant }) => {
     // While the checks with budgets are at work, the walks run in the background, because those checks may cover all
     // time.
-    // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
     if (triesBudgets(variant.ledger)) return shares.background;
     return shares.full;
   },

@@ -158,7 +158,6 @@ function workMaxUpToHorizon(variant: Variant): number {
   // If an option has asked for this very search, the search never gives up.
   if (!variant.allowsHelpers) return Infinity;
   // If a delay outlasts the default horizon, the search up to that horizon can show little, so it gives up early.
-  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js --fixed`.
   if (ledger.outlastsHorizon) return unlikely;
   // If a delay has far too many ticks, or a process's data keeps growing, the search up to the horizon gives up early.
   // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.

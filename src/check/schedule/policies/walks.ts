@@ -52,7 +52,6 @@ export const walksPolicy: SearchPolicy = {
     // This rule changes the schedule in `src/check/plan.long.test.ts`.
     if (areLastResort(variant)) return shares.full;
     // If a prover will probably finish, the walks only run in the background.
-    // This rule changes the schedule of `check specs/examples/retries/slots.ts --fixed`.
     if (favorsPlain(variant) || isEndInSight(variant)) return shares.background;
     return { weight: weightWithoutHope, isAwaited: false };
   },
