@@ -153,7 +153,13 @@ function levelOf(result: Omit<CheckResult, 'coverage'>, faults: number): FaultLe
     .filter(({ name, verdict }) => verdict === 'violated' && declared[name] !== 'violated')
     .map(({ name }) => name);
   const counts = { distinctStates, generatedStates, depth, isExplored, ending };
-  return { faults, broken, ...counts, ...(result.isTimeUp && { isTimeUp: true }) };
+  return {
+    faults,
+    broken,
+    ...counts,
+    ...(result.isTimeUp && { isTimeUp: true }),
+    ...(result.offer && { needsBound: true }),
+  };
 }
 
 /** The maximum number of faults that a model allows. */

@@ -110,4 +110,6 @@ export interface FaultLevel extends Pick<
    * more faults are possible.
    */
   readonly broken: readonly string[];
+  /** Present if the level was only checked within a bound that Faultline has chosen. */
+  readonly needsBound?: true;
 }

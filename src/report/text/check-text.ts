@@ -586,7 +586,7 @@ function levelLines(
   const [sign, tint, found] =
     broken.length > 0
       ? (['bad', 'bad', [`violated: ${broken.join(', ')}`]] as const)
-      : isExplored
+      : isExplored && !level.needsBound
         ? (['good', 'good', []] as const)
         : ([
             'unknown',
