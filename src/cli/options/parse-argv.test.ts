@@ -30,7 +30,7 @@ it.each([
 });
 
 it('rejects a value for an option that is turned off', () => {
-  expect(() => parseArgv(['--no-heal=1'], syntax)).toThrow(
+  expect(() => parseArgv(['--no-heal=1'], { ...syntax, parameters: ['heal'] })).toThrow(
     '"--no-heal" takes no value, but has "1"',
   );
 });
