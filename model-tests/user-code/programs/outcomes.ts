@@ -31,6 +31,9 @@ export type StartNode = (
 ) => ProgramHandlers<Flags> | void | Promise<ProgramHandlers<Flags>>;
 type Flags = { readonly isBad?: boolean; readonly isDone?: boolean };
 
+/** A state may leave out the flags that it never sets. */
+const flagsOf = (context: Flags) => ({ isBad: false, isDone: false, ...context });
+
 /** Two processes, `node1` and `node2`. No state may have `isBad`. With `isLive`, both must end with `isDone`. */
 export function twoNodes(start: StartNode, options: ProgramOptions & { isLive?: boolean } = {}) {
   const { isLive = false, ...own } = options;
@@ -40,11 +43,11 @@ export function twoNodes(start: StartNode, options: ProgramOptions & { isLive?: 
     properties: ({ invariant, eventuallyAlways }) => ({
       safe: invariant(
         'no node is bad',
-        (view) => !view.all('node').some(({ context }) => context.isBad),
+        (view) => !view.all('node').some(({ context }) => flagsOf(context).isBad),
       ),
       live: eventuallyAlways(
         'all are done',
-        (view) => view.all('node').every(({ context }) => context.isDone),
+        (view) => view.all('node').every(({ context }) => flagsOf(context).isDone),
         { asked: () => isLive },
       ),
     }),

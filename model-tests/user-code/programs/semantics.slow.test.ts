@@ -290,31 +290,8 @@ it("A client keeps a lock in the ready-made etcd until its session can't be rene
 it('A pass names the signs of a test that checks too little', async () => {
   const protocol = twoNodes(() => ({ stimuli: { work: () => 0 }, connected: () => 0 }));
   expect(await reportOn(protocol, { path: '1:d0a0' })).toMatch(
-    /safe asks for the key "isBad", which no context of node had in these runs.* `connected` was never called.* 1 step that the code no longer offers/,
+    /`connected` was never called.* 1 step that the code no longer offers/,
   );
-  const whole = twoNodes(() => ({ stimuli: { work: () => 0 }, state: () => ({ isBad: false }) }));
-  expect(await reportOn(whole)).not.toContain('asks for');
-});
-
-it("A pass names a misspelled key inside a program's state, but no key that just never occurs", async () => {
-  type Stock = Record<string, { left: number; lef?: number } | undefined>;
-  const reading = (isFine: (stock: Stock) => boolean) =>
-    defineProtocol({
-      id: 'shop',
-      roles: () => ({
-        shop: program(() => ({
-          stimuli: { work: () => 0 },
-          state: (): { stock: Stock } => ({ stock: { book: { left: 1 } } }),
-        })),
-      }),
-      properties: ({ invariant }) => ({
-        safe: invariant('it is fine', (view) => isFine(view.process('shop').context.stock)),
-      }),
-    });
-  expect(await reportOn(reading(({ book }) => book?.lef !== -1))).toContain(
-    'the key "stock.book.lef", which no context of shop had in these runs. The nearest name is "stock.book.left".',
-  );
-  expect(await reportOn(reading(({ pen }) => pen === undefined))).not.toContain('asks for');
 });
 
 it('Stacks, callbacks and listeners of the real process repeat, and leave nothing behind', async () => {

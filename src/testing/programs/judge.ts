@@ -44,6 +44,8 @@ export class RunJudge {
   observations: EventData[] = [];
   /** Whether the protocol has a property that no monitor defines. */
   readonly readsProcesses: boolean;
+  /** The states that were judged, if the run keeps them. */
+  readonly views: View[] = [];
   readonly #run: LiveRun;
   #watched: readonly Watched[];
   #last: { readonly snapshot: RunSnapshot; readonly view: View } | undefined;
@@ -94,6 +96,7 @@ export class RunJudge {
     for (const watched of due) this.#follow(watched, view, snapshot);
     this.isOutside = constraint !== undefined && ask('constraint', constraint, view) === false;
     this.#last = { snapshot, view };
+    if (this.#run.options.keepsViews === true) this.views.push(view);
   }
 
   #follow(watched: Watched, view: View, snapshot: RunSnapshot): void {

@@ -78,6 +78,8 @@ export interface LiveRunOptions extends RunConditions {
   readonly sought: readonly string[];
   /** Whether to keep each state, and to let programs print. */
   readonly isRecorded?: boolean;
+  /** Whether to keep the states as properties see them. */
+  readonly keepsViews?: boolean;
   /** Once this returns false, a calm end or the search of a `linearizable` monitor is given up. */
   readonly hasTime?: (() => boolean) | undefined;
   /** A lower limit for each search of a `linearizable` monitor. */

@@ -27,6 +27,7 @@ import { driveCatchingUp, driveRandomly, readPath, writePath } from './drivers.t
 import { findMonitor } from './judge.ts';
 import { LiveModel } from './live-model.ts';
 import type { LiveRun } from './live-run.ts';
+import { MissingKeys } from './missing-keys.ts';
 import { traceRecordedRun } from './recorded-trace.ts';
 import { requireRepeatable } from './repeat.ts';
 import { inSandbox, realTimers } from './sandbox.ts';
@@ -69,6 +70,7 @@ export class LiveWalk {
   /** The `linearizable` monitors that have given up on a history, with the cause. Later runs still look for a violation. */
   readonly #givenUp = new Map<string, string>();
   readonly #doubts = new Doubts();
+  readonly #keys: MissingKeys;
   readonly #faults = new Map<FaultKind, number>();
   /** The kinds of steps that were taken, each with its channel. */
   readonly #actions = new Map<string, Set<number>>();
@@ -103,6 +105,7 @@ export class LiveWalk {
   private constructor(live: LiveModel, options: LiveWalkOptions) {
     this.#live = live;
     this.#options = options;
+    this.#keys = new MissingKeys(live.model);
     this.#rules = { stepsMax: options.stepsMax ?? 300, faultWeight: options.faultWeight ?? 1 };
   }
 
@@ -131,7 +134,8 @@ export class LiveWalk {
     const { hasTime } = this.#options;
     const historyWorkMax = this.#givenUp.size > 0 ? quickWorkMax : undefined;
     const conditions = drawConditions(this.#live.model, seed, this.#totals.walks === 0);
-    const options = { ...conditions, sought, hasTime, historyWorkMax };
+    const keepsViews = this.#keys.isRecording;
+    const options = { ...conditions, sought, hasTime, historyWorkMax, keepsViews };
     let run = await runCalmly(this.#live, options, drive);
     try {
       await this.#requireRepeatable(run);
@@ -185,6 +189,7 @@ export class LiveWalk {
     totals.virtualMs += run.elapsedMs;
     totals.outageMaxMs = Math.max(totals.outageMaxMs, run.outageMaxMs);
     this.#doubts.noteRun(run);
+    this.#keys.noteRun(run);
     for (const name of undecided) this.#undecided.add(name);
     for (const { id, whyUnknown } of run.judge.monitors) {
       if (whyUnknown !== undefined && run.options.sought.includes(id))
@@ -229,7 +234,9 @@ export class LiveWalk {
     const goals = properties.flatMap(({ name, kind }) =>
       showsWitness(kind) ? [[name, this.#judged.get(name) ?? 0] as const] : [],
     );
-    const audited = this.#doubts.list();
+    // A violation ends the runs early, and matters more.
+    if (!this.isViolated) this.#keys.requirePossible();
+    const audited = [...this.#doubts.list(), ...this.#keys.list()];
     return {
       model,
       verdict: this.isViolated ? 'violated' : unviolated,

@@ -249,6 +249,11 @@ export class ProgramInstance implements Instance, SandboxedCode {
     return { context, stimuli };
   }
 
+  /** The user's `state`, to read its code. Undefined until the start has finished. */
+  get stateFunction(): (() => unknown) | undefined {
+    return this.#handlers && (Reflect.get(this.#handlers, 'state') ?? (() => ({})));
+  }
+
   get awaitsConnections(): boolean {
     return this.#handlers?.connected !== undefined;
   }

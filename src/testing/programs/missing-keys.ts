@@ -1,0 +1,203 @@
+import { FaultlineError } from '../../base/errors.ts';
+import type { Doubt } from '../../check/doubts.ts';
+import { requireBuiltInMembers } from '../../engine/audit/impossible-keys.ts';
+import { callAgain } from '../../engine/audit/known-calls.ts';
+import { callWithViews, PropertyKeys } from '../../engine/audit/property-keys.ts';
+import { Spelling } from '../../engine/audit/spelling.ts';
+import { keyOf, parseFunction, type SyntaxNode } from '../../engine/functions/function-source.ts';
+import type { AbsentName } from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { Property } from '../../protocol/property.ts';
+import type { View } from '../../protocol/view.ts';
+import type { LiveMessage } from './live-network.ts';
+import type { LiveRun } from './live-run.ts';
+import { liveEnvelope, LiveView, takeSnapshot } from './live-view.ts';
+
+/** The reads of properties are recorded in so many runs. Later runs only show which keys exist. */
+const recordedRunsMax = 5;
+/** In each of these runs, a property is called again until it has read this many values. That takes about 10 ms. */
+const readsMax = 4000;
+
+/**
+ * Finds the keys that properties read, and that no state of a program and no message has had in any run. Such a property
+ * compares `undefined`, and so could pass whatever the programs do.
+ */
+export class MissingKeys {
+  readonly #model: Model;
+  readonly #spelling: Spelling;
+  /** By property. */
+  readonly #keys: ReadonlyMap<string, PropertyKeys>;
+  readonly #recordedRuns: LiveRun[] = [];
+  /** The keys of all contexts. A property may ask every process for a key that only one role has. */
+  readonly #contextKeys = new Set<string>();
+  /** The types of messages that properties ask for and that no run has sent, each with a property. */
+  readonly #unsent = new Map<string, string>();
+  readonly #sent = new Set<string>();
+  /** For each role that has started, whether its `state` has always listed its keys. */
+  readonly #listsKeys = new Map<string, boolean>();
+
+  constructor(model: Model) {
+    this.#model = model;
+    this.#spelling = new Spelling(model, () => model.processes.map(({ program }) => program));
+    this.#keys = new Map(
+      Object.keys(model.properties).map((name) => [
+        name,
+        new PropertyKeys(model, name, this.#spelling),
+      ]),
+    );
+  }
+
+  /** Whether the next run has to keep its views. */
+  get isRecording(): boolean {
+    return this.#recordedRuns.length < recordedRunsMax;
+  }
+
+  /** @throws FaultlineError `FL310` for an unknown member of a view, a list or a text. */
+  noteRun(run: LiveRun): void {
+    const { isRecording } = this;
+    if (isRecording) this.#record(run);
+    // A key that is read for the first time may have existed in an earlier run.
+    for (const one of isRecording ? this.#recordedRuns : [run]) this.#showKeys(one);
+  }
+
+  /**
+   * Refuses a key that can't exist, or that is misspelled. Any other key may just need a rarer run.
+   *
+   * @throws FaultlineError `FL310`.
+   */
+  requirePossible(): void {
+    for (const { property, absent } of this.list()) {
+      const { kind, name, of, nearest, isMessage } = absent;
+      // A property may say that a message is never sent.
+      if (kind !== 'key') continue;
+      const isMisspelled = this.#isMisspelled(absent);
+      const isLeftOut =
+        !name.includes('.') &&
+        !this.#contextKeys.has(name) &&
+        of.every((role) => this.#listsKeys.get(role));
+      if (!isMisspelled && !isLeftOut) continue;
+      const owner = isMessage ? 'no such message' : `no state of ${of.join(' or ')}`;
+      const add = isMessage
+        ? 'give the message that field.'
+        : 'let state() return that key, if only with the value undefined.';
+      throw new FaultlineError(
+        'FL310',
+        `The property ${property} reads "${name}", which ${owner} ever has.`,
+        isMisspelled ? `write "${nearest}". Or, ${add}` : add,
+      );
+    }
+  }
+
+  list(): readonly Extract<Doubt, { readonly kind: 'absent name' }>[] {
+    const doubt = (property: string, absent: AbsentName) =>
+      ({ kind: 'absent name', property, absent, extent: 'runs' }) as const;
+    const ofKeys = [...this.#keys].flatMap(([property, keys]) =>
+      keys
+        .list()
+        .map((one) =>
+          doubt(property, isMessageList(one.of[0]!) ? { ...one, isMessage: true } : one),
+        ),
+    );
+    const ofTypes = [...this.#unsent].flatMap(([name, property]) => {
+      const meant = this.#spelling.meant(name, [...this.#sent]);
+      return meant === undefined
+        ? []
+        : doubt(property, { kind: 'message', name, of: [], nearest: meant });
+    });
+    return [...ofKeys, ...ofTypes];
+  }
+
+  #isMisspelled({ name, nearest }: AbsentName): boolean {
+    const [key = '', meant = ''] = [name, nearest].map((path) => path?.split('.').at(-1));
+    if ([key, meant].sort().join() === 'length,size') return true;
+    return !this.#spelling.knowsName(key) && this.#spelling.meant(key, [meant]) !== undefined;
+  }
+
+  #record(run: LiveRun): void {
+    const model = this.#model;
+    this.#recordedRuns.push(run);
+    this.#spelling.learn([...listData(run)].map(([, values]) => values));
+    const views = [...run.judge.views.splice(0), new LiveView(takeSnapshot(run))];
+    for (const { context } of run.processes) for (const key in context) this.#contextKeys.add(key);
+    // Only programs keep a log of their states.
+    const ownerOf = (id: string) =>
+      isMessageList(id) ? id : model.processes.find((one) => one.id === id && one.program)?.role;
+    for (const [name, keys] of this.#keys) {
+      const property = model.properties[name]!;
+      const noteTypes = (view: View): View =>
+        new Proxy(view, {
+          get: (_, key): unknown =>
+            key === 'inFlight'
+              ? (type: string) => (this.#unsent.set(type, name), view.inFlight(type))
+              : Reflect.get(view, key),
+        });
+      const recordAt = (at: number) => {
+        const step = [views[at - 1] ?? views[at]!, views[at]!];
+        const given = property.kind === 'stepInvariant' ? step : step.slice(1);
+        return keys.record((watch) => callAll(property, given.map(watch).map(noteTypes)), ownerOf);
+      };
+      requireBuiltInMembers(model, name, this.#spelling, () => {
+        // The last state has the most data, and so tells how many states there is time for.
+        const stride = Math.ceil((views.length * (1 + recordAt(views.length - 1))) / readsMax);
+        for (let at = 0; at < views.length - 1; at += stride) recordAt(at);
+      });
+    }
+  }
+
+  #showKeys(run: LiveRun): void {
+    const open = [...this.#keys.values()].filter(
+      (keys) => keys.needsWords || keys.list().length > 0,
+    );
+    if (this.#unsent.size > 0) {
+      for (const { packet } of listMessages(run)) this.#sent.add(packet.type);
+      for (const type of this.#sent) this.#unsent.delete(type);
+    }
+    if (open.length === 0) return;
+    for (const [owner, values] of listData(run)) {
+      for (const keys of open) keys.see(owner, () => values);
+      if (open.some(({ needsWords }) => needsWords)) this.#spelling.learn(values);
+    }
+    for (const { setup, stateFunction } of run.programs) {
+      const { role } = setup.declaration;
+      if (stateFunction !== undefined && this.#listsKeys.get(role) !== false)
+        this.#listsKeys.set(role, returnsLiteral(stateFunction));
+    }
+  }
+}
+
+/** The states of a run by role, and its messages by the names under which a recorded view lists them. */
+function* listData(run: LiveRun): Iterable<[string, readonly unknown[]]> {
+  for (const { setup, log } of run.programs)
+    yield [setup.declaration.role, log.map(({ output }) => output.context)];
+  const messages = listMessages(run).map(liveEnvelope);
+  yield ['messages', messages];
+  yield* Map.groupBy(messages, ({ type }) => `inFlight(${type})`);
+}
+
+function listMessages({ steps, network }: LiveRun): readonly LiveMessage[] {
+  return [...steps.map(({ offer }) => offer), ...network.inFlight].filter(
+    (offer): offer is LiveMessage => offer.packet !== undefined && offer.packet.kind !== 'notice',
+  );
+}
+
+function isMessageList(name: string): boolean {
+  return name === 'messages' || name.startsWith('inFlight(');
+}
+
+/** Calls a property's conditions too. One of its functions may only work where another is true. */
+function callAll(property: Property, views: readonly View[]): void {
+  callAgain(() => callWithViews(property, views));
+  if ('when' in property) property.when?.(views[0]!);
+  if ('whenever' in property) property.whenever(views[0]!);
+}
+
+/** Whether a function always returns the same keys, as `() => ({ term, log })` does. */
+function returnsLiteral(code: () => unknown): boolean {
+  const { body } = (parseFunction(code)?.root ?? {}) as { readonly body?: SyntaxNode };
+  const first = body?.type === 'BlockStatement' ? body.body[0] : undefined;
+  const result = first?.type === 'ReturnStatement' ? first.argument : body;
+  return (
+    result?.type === 'ObjectExpression' &&
+    result.properties.every((one) => keyOf(one) !== undefined)
+  );
+}
