@@ -236,6 +236,7 @@ class InterleavingSearch {
         this.#freeWanted = 0;
       await this.#runRandom(search, endedBy);
       await this.#runFreely();
+      await this.#runHeadStarts();
     } catch (error) {
       if (!(error instanceof TimeOver)) throw error;
       this.#throwUnlessPassed(error);
@@ -341,17 +342,9 @@ class InterleavingSearch {
     const runner = this.#runner;
     const orders = new Map<string, number>();
     while (this.#freeCount < this.#freeWanted && realTime() < this.#lastBeginAt) {
-      const { failure, events, choices } = await runner.runFreely(
-        this.#freeCount,
-        this.#sleepsUntil,
+      const { choices } = this.#requirePassed(
+        await runner.runFreely(this.#freeCount, this.#sleepsUntil),
       );
-      if (failure !== undefined) {
-        const { error } = failure;
-        const race = { error, events, failures: this.#failures, notes: runner.notes };
-        hideOwnFrames(error);
-        const text = raceText({ ...race, schedule: 'free run' }, shareText);
-        throw new InterleavingError(text, [], error);
-      }
       this.#freeCount += 1;
       if (runner.usesSockets) continue;
       const order = choices
@@ -360,6 +353,23 @@ class InterleavingSearch {
       orders.set(order, (orders.get(order) ?? 0) + 1);
       if (orders.get(order) === equalRunsMax && orders.size <= 2) return;
     }
+  }
+
+  /** Further free runs, for races in memory. Throws if the test fails in one. */
+  async #runHeadStarts(): Promise<void> {
+    for (const headStart of this.#runner.headStarts.slice(0, this.#freeWanted)) {
+      if (realTime() >= this.#lastBeginAt) return;
+      this.#requirePassed(await this.#runner.runFreely(0, 0, headStart));
+    }
+  }
+
+  #requirePassed(freeRun: ScheduleOutcome): ScheduleOutcome {
+    const { failure, events } = freeRun;
+    if (failure === undefined) return freeRun;
+    const { error } = failure;
+    const race = { error, events, failures: this.#failures, notes: this.#runner.notes };
+    hideOwnFrames(error);
+    throw new InterleavingError(raceText({ ...race, schedule: 'free run' }, shareText), [], error);
   }
 
   /** Runs one schedule. Throws if the test fails in it. */
@@ -371,6 +381,7 @@ class InterleavingSearch {
       if (this.#tried.count > 0) this.#tried.laterMs += realTime() - begunAt;
       this.#tried.count += 1;
       runner.endsAt = this.#endsAt;
+      if (this.#repeated === undefined) await runner.findSavedFunctions(choose);
       return outcome.choices;
     }
     this.#found = this.#errorOf(outcome, outcome.failure.error, true);

@@ -11,18 +11,10 @@ import { DatabaseSync } from 'node:sqlite';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { expectEveryInterleaving } from '../../../src/testing/index.ts';
-import type { InterleavingOptions, InterleavingResult, World } from '../../../src/testing/index.ts';
+import type { World } from '../../../src/testing/index.ts';
 import { top } from '../../interfaces/cli/support/built.ts';
 import { scratchProject } from '../../interfaces/cli/support/scratch-project.ts';
-
-type Test = (world: World) => Promise<void>;
-
-async function search(test: Test, options: InterleavingOptions = {}): Promise<InterleavingResult> {
-  const results: InterleavingResult[] = [];
-  const report = (result: InterleavingResult) => void results.push(result);
-  await expectEveryInterleaving(test, { runs: 0, freeRuns: 2, report, ...options });
-  return results[0]!;
-}
+import { search, type Test } from './search.ts';
 
 describe('A killed task', () => {
   const acknowledgesFirst: Test = async ({ run, wrap }) => {
@@ -145,17 +137,44 @@ describe('A saved clock', () => {
     await expect(search(test, { pauses: [1_000_000] })).rejects.toThrow('to be less than');
   });
 
-  it('is named if it was saved before the import', () => {
+  /** The output of a test whose module has saved a clock, as `now`, before the import. */
+  function outputWith(clock: string, body: string): string {
     const project = scratchProject({
-      'lease.js': 'export const { now } = Date;',
+      'lease.js': `export const now = ${clock};`,
       'test.js': `import { now } from './lease.js';
         import { expectEveryInterleaving } from ${JSON.stringify(pathToFileURL(join(top, 'dist/testing.js')))};
-        await expectEveryInterleaving(async ({ run, call }) => {
-          await run('worker', async () => now() && call('work', () => {}));
-        }, { pauses: [10_000] });`,
+        const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+        await expectEveryInterleaving(async ({ run, call }) => { ${body} });`,
     });
-    const output = execFileSync(process.execPath, ['test.js'], { cwd: project.at('.') });
-    expect(String(output)).toContain('not complete, because worker reads the real clock');
+    return String(execFileSync(process.execPath, ['test.js'], { cwd: project.at('.') }));
+  }
+
+  it.each(['Date.now', 'performance.now.bind(performance)', 'process.hrtime.bigint'])(
+    'is named if it was saved before the import: %s',
+    (clock) => {
+      const body = "await run('worker', async () => now() && sleep(10_000));";
+      expect(outputWith(clock, body)).toContain(
+        'not complete, because worker reads the real clock',
+      );
+    },
+  );
+
+  it('is named if only the loser of a race reads it', () => {
+    const body = `let isLocked = false;
+      const job = async () => {
+        if (await call('test', () => isLocked)) return now() && sleep(10_000);
+        await call('lock', () => (isLocked = true));
+        await call('free', () => (isLocked = false));
+      };
+      await Promise.all([run('ada', job), run('eve', job)]);`;
+    expect(outputWith('Date.now', body)).toContain('reads the real clock');
+  });
+
+  it('is not named if it is controlled', () => {
+    const clock =
+      '() => (console.time(), console.timeEnd(), Date.now() + performance.now() + process.hrtime()[0])';
+    const body = "await run('worker', async () => now() && sleep(10_000));";
+    expect(outputWith(clock, body)).toContain(': complete');
   });
 });
 
@@ -186,6 +205,14 @@ describe('A synchronous call', () => {
       return () => call('insert', insert);
     });
     expect((await search(asStep)).isComplete).toBe(true);
+  });
+
+  it("of node:sqlite's tag store makes the search incomplete", async () => {
+    const tagging = () => {
+      const sql = new DatabaseSync(':memory:').createTagStore();
+      return () => sql.get`select 1`;
+    };
+    expect((await search(twice(tagging))).text).toContain('node:sqlite were not scheduled');
   });
 
   it('that changes a file makes the search incomplete', async () => {

@@ -1,9 +1,11 @@
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { sql } from 'drizzle-orm';
-import { Pool } from 'pg';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Client, Pool } from 'pg';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { expectEveryInterleaving, type World } from '../../../src/testing/index.ts';
 import { postgres, startPostgres } from './postgres-server.ts';
+import { search, type Test } from './search.ts';
 import * as seats from './seats.ts';
 
 describe.runIf(postgres)('A service with a real PostgreSQL', () => {
@@ -38,6 +40,42 @@ describe.runIf(postgres)('A service with a real PostgreSQL', () => {
     await expect(expectEveryInterleaving(reserveTwice(seats.reserve))).rejects.toThrow(
       'begun through a pool',
     );
+  });
+
+  it.each(['select * from seats', 'delete from seats'])(
+    'names a request that the test has not awaited: %s',
+    async (statement) => {
+      const client = new Client(pool.options);
+      await client.connect();
+      onTestFinished(() => client.end());
+      const test: Test = async ({ run }) => {
+        const early = client.query(statement);
+        await run('worker', () => pool.query('select 1'));
+        await early;
+      };
+      expect((await search(test)).text).toContain(`because "${statement}" was not scheduled`);
+    },
+  );
+
+  it("names a pool's timeout that would have expired, but not that of an idle connection", async () => {
+    const small = new Pool({ ...pool.options, max: 1, connectionTimeoutMillis: 5000 });
+    onTestFinished(() => small.end());
+    const twice =
+      (job: () => Promise<unknown>): Test =>
+      async ({ run }) =>
+        void (await Promise.all([run('ada', job), run('eve', job)]));
+    const holding = (ms: number) => async () => {
+      const client = await small.connect();
+      await client.query('select 1');
+      await sleep(ms);
+      client.release();
+    };
+    const overdue = 'blocked for longer than a timeout of 5000 ms';
+    const quick = { preemptionsMax: 1, freeRuns: 0 };
+    expect((await search(twice(holding(6000)), quick)).text).toContain(overdue);
+    expect((await search(twice(holding(0)), { ...quick, pauses: [6000] })).text).toContain(overdue);
+    const idling = () => small.query('select 1').then(() => sleep(60_000));
+    expect((await search(twice(idling), quick)).isComplete).toBe(true);
   });
 
   it('lets a task wait for a lock', async () => {

@@ -80,7 +80,7 @@ export function followSchedule(clock: ScheduleClock | undefined): void {
 }
 
 /** Reads a wrapped clock as if no schedule ran. */
-export function readRealClock(read: () => number): number {
+export function readRealClock<Time>(read: () => Time): Time {
   const clock = scheduleClock;
   scheduleClock = undefined;
   try {
@@ -90,12 +90,29 @@ export function readRealClock(read: () => number): number {
   }
 }
 
-/** The `Date.now` that a module has got if it was loaded before this one. No wrapper sees its calls. */
-export const unwrappedDateNow: object = Date.now;
+/** During a race test: whether Faultline itself reads a clock. */
+export function isReadingRealClock(): boolean {
+  return scheduleClock === undefined;
+}
 
 const wrappers = new WeakSet<object>();
 /** Jest loads this module again for each test file. By this key, a new wrapper replaces the old one. */
 const originalKey = Symbol.for('faultline.original');
+
+/** The clocks that a module has got if it was loaded before this one. No wrapper sees their calls. */
+export const unwrappedClocks: readonly (() => unknown)[] = (
+  [
+    [Date, 'now'],
+    [nodePerformance, 'now'],
+    [process, 'hrtime'],
+    [process.hrtime, 'bigint'],
+    [process, 'uptime'],
+    ...listTemporalClocks().map(([name]) => [Temporal.Now, name] as const),
+  ] as const
+).map(([holder, name]) => {
+  const present = Reflect.get(holder, name) as object;
+  return (Reflect.get(present, originalKey) ?? present) as () => unknown;
+});
 
 /** Wraps functions, which still work as before outside of programs. Returns a function that unwraps them. */
 export function wrapFunctions(overrides: readonly Override[]): () => void {
@@ -122,7 +139,8 @@ export function wrapFunction([holder, name, virtual, inSchedule]: Override):
         return virtual(program, given, (...own) => Reflect.apply(original, self, own), self);
       if (scheduleClock === undefined || inSchedule === undefined)
         return Reflect.apply(original, self, given);
-      return inSchedule(scheduleClock, () => Reflect.apply(original, self, given) as never, given);
+      const real = () => readRealClock(() => Reflect.apply(original, self, given) as never);
+      return inSchedule(scheduleClock, real, given);
     },
   });
   wrappers.add(wrapper);

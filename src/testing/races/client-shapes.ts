@@ -1,5 +1,6 @@
 // Tells clients from data, for `wrap`.
 import { types } from 'node:util';
+import { currentFormat } from './schedule-format.ts';
 
 /** Data with methods, which no client is. Found by tag, because Jest gives tests globals of their own. */
 const dataTags = new Set(
@@ -75,7 +76,18 @@ export function isClass(value: object): boolean {
   const { prototype, name } = value as { prototype?: object; name: string };
   if (/^class\b/.test(Function.prototype.toString.call(value))) return true;
   const isEmpty = prototype === undefined || Object.getOwnPropertyNames(prototype).length < 2;
-  return !isEmpty || /^[A-Z]/.test(name);
+  return !isEmpty || (/^[A-Z]/.test(name) && !isSpy(value));
+}
+
+/** A mock function of a test runner, such as `vi.fn()`. All of them have the same code, and most have the same name. */
+export interface Spy {
+  readonly mock: { readonly calls?: readonly unknown[] } | undefined;
+  readonly getMockImplementation?: () => object | undefined;
+}
+
+/** Whether the name and the code of a function say nothing about what it does. */
+export function isSpy(value: object): value is Spy {
+  return Reflect.get(value, 'mock') !== undefined && currentFormat().schedulesSpies;
 }
 
 /** Whether a value can have properties. */

@@ -17,6 +17,26 @@ export interface FreeRunHost {
   readonly take: (action: ScheduleAction) => void;
 }
 
+/** A task takes some steps alone. Then all tasks take their steps at the same time. */
+export interface HeadStart {
+  readonly taskIndex: number;
+  readonly stepCount: number;
+}
+
+/**
+ * The head starts that bring each step of a task together with each step of another, the shortest first. The code after
+ * these steps then overlaps, and so races across an `await` that is no step.
+ */
+export function listHeadStarts(actions: readonly ScheduleAction[]): readonly HeadStart[] {
+  const byTask = Map.groupBy(actions, (action) => actingTask(action).index);
+  if (byTask.size < 2) return [];
+  return [...byTask]
+    .flatMap(([taskIndex, own]) => own.map((_, stepCount) => ({ taskIndex, stepCount })).slice(1))
+    .sort((one, other) => one.stepCount - other.stepCount);
+}
+
+/** How early the timers of a run with a head start may fire in all, as if the other tasks were slow. */
+const earlyMaxMs = 1000;
 /** One in so many free runs releases conflicting requests together. The others hold nothing, like a bare `Promise.all`. */
 const togetherEvery = 5;
 /** After so many steps, a task may be spinning, which hides that the others wait for their timers. */
@@ -34,6 +54,9 @@ export class FreeRun {
   readonly #sleepsUntil: number;
   /** The requests that have been sent, and whose replies have no row yet. */
   readonly #inFlight = new Set<Extract<ScheduleAction, { variant: unknown }>>();
+  readonly #headStart: HeadStart | undefined;
+  #roundCount = 0;
+  #earlyMs = 0;
   #seed: number;
   #host: FreeRunHost | undefined;
   #isReleasing = false;
@@ -45,12 +68,19 @@ export class FreeRun {
    * @param known - The operations of an earlier schedule, which tell what conflicts with what.
    * @param sleepsUntil - Until when it sleeps for real, by the real clock.
    */
-  constructor(index: number, known: readonly TaskOperation[], sleepsUntil: number) {
+  constructor(
+    index: number,
+    known: readonly TaskOperation[],
+    sleepsUntil: number,
+    headStart?: HeadStart,
+  ) {
+    this.#headStart = headStart;
     this.#sleepsUntil = sleepsUntil;
     this.#known = known;
     this.#seed = index << 16;
     this.#holdsNothing =
-      index % togetherEvery !== 1 || !known.some((operation) => this.#conflicts(operation));
+      headStart === undefined &&
+      (index % togetherEvery !== 1 || !known.some((operation) => this.#conflicts(operation)));
   }
 
   begin(host: FreeRunHost): void {
@@ -91,6 +121,7 @@ export class FreeRun {
   #chosen(candidates: readonly Candidate[]): readonly ScheduleAction[] {
     const steps = plainSteps(candidates);
     if (this.#holdsNothing) return steps;
+    if (this.#headStart !== undefined) return this.#round(this.#headStart, steps, candidates);
     const eager = steps.filter((step) => !actingTask(step).isPolling);
     const harmless = eager.filter((step) => !this.#conflicts(effectOf(step)));
     if (harmless.length > 0) return harmless;
@@ -98,6 +129,30 @@ export class FreeRun {
     const random = randomInteger((this.#seed += 1));
     const at = (random >>> 2) % steps.length;
     return random % 4 === 0 ? steps.slice(at, at + 1) : [...steps.slice(at), ...steps.slice(0, at)];
+  }
+
+  /** The steps of the leading task during its head start, and later those of all tasks. */
+  #round(
+    { taskIndex, stepCount }: HeadStart,
+    steps: readonly ScheduleAction[],
+    candidates: readonly Candidate[],
+  ): readonly ScheduleAction[] {
+    const { now = 0, connections = [] } = this.#host?.situation() ?? {};
+    const earlyMs = (action: ScheduleAction) =>
+      action.kind === 'fire' ? Math.max(0, action.timer.dueAt - now) : 0;
+    const waking = candidates.find(
+      ({ action }) =>
+        action.kind === 'fire' &&
+        this.#earlyMs + earlyMs(action) <= earlyMaxMs &&
+        !steps.some((step) => actingTask(step) === action.timer.task),
+    );
+    // A server's data must age before the next request, so with servers no timer fires beside a step.
+    const all = waking === undefined || connections.length > 0 ? steps : [waking.action, ...steps];
+    const own = all.filter((step) => actingTask(step).index === taskIndex);
+    const chosen = this.#roundCount < stepCount && own.length > 0 ? own : all;
+    this.#roundCount += 1;
+    for (const step of chosen) this.#earlyMs += earlyMs(step);
+    return chosen;
   }
 
   #conflicts(operation: TaskOperation | undefined): boolean {

@@ -1,7 +1,10 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
+import { sourceText } from '../../engine/functions/function-source.ts';
+import { onCalls } from '../../engine/functions/function-internals.ts';
 import { currentCallSite } from './call-sites.ts';
-import { mockedRequest } from './notes.ts';
+import type { Spy } from './client-shapes.ts';
+import { mockedRequest, savedMock, type SearchNote } from './notes.ts';
 import type { Sockets } from './sockets.ts';
 import { callingTask, runIn } from './task.ts';
 
@@ -17,6 +20,10 @@ export class MockedHttp {
   readonly #ignoredPorts: readonly number[];
   readonly #mockedHosts = new Set<string>();
   #sentCount = 0;
+  /** The global `fetch` of the last schedule. */
+  #latest: (typeof fetch & Partial<Spy>) | undefined;
+  /** Whether the running call has come through the global variable. */
+  #isWatched = false;
   #restore: (() => void) | undefined;
 
   constructor(sockets: Sockets, ignoredPorts: readonly number[]) {
@@ -36,15 +43,56 @@ export class MockedHttp {
   watchFetch(): void {
     const original = globalThis.fetch as typeof fetch | undefined;
     if (original === undefined || this.#restore !== undefined) return;
+    this.#latest = original;
     const watched = new Proxy(original, {
-      apply: (_, self, args: Parameters<typeof fetch>) =>
-        this.#fetch(() => Reflect.apply(original, self, args), ...args),
+      apply: (_, self, args: Parameters<typeof fetch>) => {
+        const send = () => {
+          this.#isWatched = true;
+          try {
+            return Reflect.apply(original, self, args);
+          } finally {
+            this.#isWatched = false;
+          }
+        };
+        return this.#fetch(send, ...args);
+      },
     });
     Reflect.set(globalThis, 'fetch', watched);
     this.#restore = () => {
       if (globalThis.fetch === watched) Reflect.set(globalThis, 'fetch', original);
     };
   }
+
+  /** Whether the global `fetch` of the last schedule was another than Node's. */
+  get isReplaced(): boolean {
+    return this.#latest !== undefined && !sourceText(this.#latest).includes('internal/deps/undici');
+  }
+
+  /**
+   * Watches whether a task calls the mock of `fetch` through a saved reference, so that the call is no step. Returns a
+   * function that ends the watch.
+   */
+  readonly watchSavedFetch = (note: (note: SearchNote) => void): (() => void) => {
+    let saved: { readonly task: string; readonly sentCount: number } | undefined;
+    const countCalls = () => this.#latest?.mock?.calls?.length;
+    const noteCall = () => {
+      const task = callingTask();
+      if (task === undefined || this.#isWatched) return false;
+      const call = { task: task.name, sentCount: this.#sentCount };
+      const before = countCalls();
+      // All spies have the same code, and so the same breakpoint.
+      queueMicrotask(() => {
+        if (before === undefined || before !== countCalls()) saved ??= call;
+      });
+      return false;
+    };
+    const end = onCalls([this.#latest!], () => '', noteCall);
+    return () => {
+      end();
+      // A wrapper for monitoring passes the request on to a socket.
+      if (saved?.sentCount === this.#sentCount) note(savedMock(saved.task));
+    };
+  };
 
   restoreFetch(): void {
     this.#restore?.();

@@ -66,6 +66,16 @@ export function mockedRequest(task: string, label: string): SearchNote {
   };
 }
 
+/** Said if a task calls a mock of `fetch`, but not through the global variable. */
+export function savedMock(task: string): SearchNote {
+  return {
+    topic: 'saved mock',
+    why: 'the calls of a mocked fetch were not scheduled',
+    kind: 'gap',
+    text: `${task} calls a mock of fetch that was saved before the tasks began, so those calls are not steps. Create the client inside a task, or give it wrap(fetch).`,
+  };
+}
+
 /** Said if requests come from code that goes on by itself. */
 export function outsideTraffic(label: string): SearchNote {
   return {
@@ -171,7 +181,7 @@ export function earlyClock(task: string): SearchNote {
     topic: 'early clock',
     why: `${task} reads the real clock`,
     kind: 'gap',
-    text: `${task} calls a Date.now that was saved before faultline/testing was imported, so its clock misses sleeps and pauses. Import faultline/testing first, or save () => Date.now() instead.`,
+    text: `${task} calls a clock, such as Date.now, that was saved before faultline/testing was imported, so it misses sleeps and pauses. Import faultline/testing first, or save () => Date.now() instead.`,
   };
 }
 
@@ -185,13 +195,13 @@ export function unscheduledCallback(name: string): SearchNote {
   };
 }
 
-/** Said if a call of a wrapped client is on its way when a task starts. */
+/** Said if a request or a call of a wrapped client is on its way when a task starts. */
 export function earlyCall(name: string): SearchNote {
   return {
     topic: 'early',
     why: `"${name}" was not scheduled`,
     kind: 'gap',
-    text: `"${name}" of a wrapped client started before the tasks and was not awaited, so it is not a step. Start it inside a task, or await it.`,
+    text: `"${name}" started before the tasks and was not awaited, so it is not a step. Start it inside a task, or await it.`,
   };
 }
 

@@ -1,6 +1,6 @@
 import { Activity, endsBefore, realTime } from './activity.ts';
 import { ConnectionUse } from './connection-use.ts';
-import { FreeRun } from './free-run.ts';
+import { FreeRun, listHeadStarts, type HeadStart } from './free-run.ts';
 import { MockedHttp } from './mocked-http.ts';
 import { missingInternals } from './node-internals.ts';
 import {
@@ -21,8 +21,9 @@ import { SlowRequests } from './slow-requests.ts';
 import { Sockets } from './sockets.ts';
 import { runIn, setHost, type TaskOperation } from './task.ts';
 import { controlClocks } from './timers.ts';
-import { watchEarlyClock, watchSynchronousEffects } from './unscheduled-calls.ts';
+import { watchEarlyClocks, watchSynchronousEffects } from './unscheduled-calls.ts';
 import type { World } from './public-types.ts';
+import { withoutValues } from './wire/wire-notes.ts';
 import { ScheduledWorld } from './world.ts';
 import { beginsTransaction, ClientWrapper } from './wrap.ts';
 
@@ -46,6 +47,8 @@ const firstWaits = { grace: { ms: 50, countMax: 4 }, hangMs: 2000 };
 const hangMs = { first: 1000, repeated: 100 };
 /** How often a schedule is repeated because the scheduler has learned something in it. */
 const repeatsMax = 20;
+/** How many schedules are repeated under each watch of saved functions. Each takes about 50 ms. */
+const watchesMax = 4;
 /** The time to stop the tasks of a schedule that the end of the search interrupts. */
 const cleanupMs = 200;
 const noFailures: Failures = { kills: 0, lostReplies: 0, redeliveries: 0, pauses: [] };
@@ -62,12 +65,16 @@ export class ScheduleRunner {
   hasSteps = false;
   /** For how long the tasks have slept in the first schedule, which has no pauses. */
   sleptMs: number | undefined;
+  /** For the longest schedule so far. */
+  headStarts: readonly HeadStart[] = [];
   readonly #test: (world: World) => Promise<void>;
   readonly #settings: RunnerSettings;
   /** By topic. */
   readonly #notes = new Map<string, SearchNote>();
   readonly #connectionUse: ConnectionUse;
   readonly #mocks: MockedHttp;
+  /** For each watch of saved functions, how many schedules it has seen, and their kinds of steps. */
+  readonly #watched = new Map<object, { count: number; readonly steps: Set<string> }>();
   readonly #slowRequests = new SlowRequests();
   readonly #outsiders = new Outsiders();
   readonly #clients = new ClientWrapper();
@@ -75,7 +82,6 @@ export class ScheduleRunner {
   readonly #sockets: Sockets;
   readonly #restoreClocks: () => void;
   #endEffectsWatch: (() => void) | undefined;
-  #endClockWatch: (() => void) | undefined;
   #schedule: Schedule | undefined;
   #isFirst = true;
   /** The operations of the last schedule. */
@@ -107,7 +113,6 @@ export class ScheduleRunner {
     this.#isClosed = true;
     this.#schedule?.fail(new SetupError('The search has ended.'));
     this.#endEffectsWatch?.();
-    this.#endClockWatch?.();
     this.#restoreClocks();
     this.#clients.restore();
     this.#mocks.close();
@@ -147,6 +152,8 @@ export class ScheduleRunner {
     for (let repeats = 0, surprises = 0; ; repeats += 1) {
       const isFirst = this.#isFirst;
       const { schedule, world, failure } = await this.#runOnce(choose, isFirst || surprises > 0);
+      // A client that was still connecting sends its first requests from its own callbacks.
+      if (!isFirst) this.#outsiders.add(schedule.outsiders, false);
       const { surprise, events, choices } = schedule;
       const hasTimedOut = isFirst && events.some(({ kind }) => kind === 'fire');
       const isWarmUp = failure === undefined ? isFirst && schedule.usesSockets : hasTimedOut;
@@ -160,9 +167,7 @@ export class ScheduleRunner {
       const isInDoubt = this.#outsiders.needsRepetition;
       if ((isRehearsal || isInDoubt) && repeats < repeatsMax) continue;
       this.#keepNotes(schedule, world);
-      this.#watchUnscheduledCalls(schedule);
-      this.sleptMs ??= schedule.skippedMs;
-      this.#operations = actionsIn(schedule).flatMap((action) => effectOf(action) ?? []);
+      this.#learnFrom(schedule);
       return { choices, events, failure };
     }
   }
@@ -174,12 +179,39 @@ export class ScheduleRunner {
    * @param sleepsUntil - Until when the run sleeps for real, by the real clock.
    * @throws As {@link ScheduleRunner.run}.
    */
-  async runFreely(index: number, sleepsUntil: number): Promise<ScheduleOutcome> {
+  async runFreely(
+    index: number,
+    sleepsUntil: number,
+    headStart?: HeadStart,
+  ): Promise<ScheduleOutcome> {
     const { schedule, failure } = await this.#runOnce(
-      new FreeRun(index, this.#operations, sleepsUntil),
+      new FreeRun(index, this.#operations, sleepsUntil, headStart),
       false,
     );
+    this.#outsiders.add(schedule.outsiders, true);
     return { choices: schedule.choices, events: schedule.events, failure };
+  }
+
+  /**
+   * Repeats the last schedule to see whether its tasks call a clock or a mocked `fetch` that they saved before it was wrapped.
+   * That takes breakpoints, which are slow, so only a few schedules are repeated: those with a step that is new to a watch.
+   */
+  async findSavedFunctions(choose: Choose): Promise<void> {
+    const schedule = this.#schedule!;
+    const watches = [
+      ...(schedule.skippedMs > 0 ? [watchEarlyClocks] : []),
+      ...(this.#mocks.isReplaced ? [this.#mocks.watchSavedFetch] : []),
+    ];
+    for (const watch of watches) {
+      const seen = this.#watched.getOrInsert(watch, { count: 0, steps: new Set() });
+      if (seen.count === watchesMax) continue;
+      const { size } = seen.steps;
+      for (const action of actionsIn(schedule)) seen.steps.add(kindOfStep(action));
+      if (seen.steps.size === size) continue;
+      seen.count += 1;
+      const endWatch = watch((note) => this.#keep(note));
+      await this.#runOnce(choose, false).finally(endWatch);
+    }
   }
 
   /** Leaves out the interruptions that a failure doesn't need, until `endsAt` by the real clock. */
@@ -202,7 +234,6 @@ export class ScheduleRunner {
   async #runOnce(choose: Choose | FreeRun, isWary: boolean) {
     if (this.#isClosed) throw new SetupError('The search has ended.');
     const { failures, preemptionsMax, format } = this.#settings;
-    const isFirst = this.#isFirst;
     const graceMs = this.#graceMs;
     const usual = { ms: graceMs, countMax: graceMs > 0 ? Infinity : 0 };
     const usualHangMs = this.#hasHung ? hangMs.repeated + graceMs : hangMs.first;
@@ -243,8 +274,6 @@ export class ScheduleRunner {
       schedule.time.hasOwnTimers,
       choose instanceof FreeRun,
     );
-    // A client that was still connecting sends its first requests from its own callbacks.
-    if (!isFirst) this.#outsiders.add(schedule.outsiders, choose instanceof FreeRun);
     return { schedule, world, failure };
   }
 
@@ -268,17 +297,14 @@ export class ScheduleRunner {
     }
   }
 
-  /**
-   * Starts after the first schedule, in which loaders write their caches and addons are loaded. Watching the clock is
-   * slow, so only the second schedule does it, and only if time is skipped.
-   */
-  #watchUnscheduledCalls({ skippedMs }: Schedule): void {
-    this.#endClockWatch?.();
-    this.#endClockWatch = undefined;
-    if (this.#endEffectsWatch !== undefined) return;
-    this.#endEffectsWatch = watchSynchronousEffects();
-    if (skippedMs > 0 || this.#settings.failures.pauses.length > 0)
-      this.#endClockWatch = watchEarlyClock();
+  /** Prepares later schedules and free runs. */
+  #learnFrom(schedule: Schedule): void {
+    // Not earlier: in the first schedule, loaders write their caches and addons are loaded.
+    this.#endEffectsWatch ??= watchSynchronousEffects();
+    this.sleptMs ??= schedule.skippedMs;
+    this.#operations = actionsIn(schedule).flatMap((action) => effectOf(action) ?? []);
+    const headStarts = listHeadStarts(actionsIn(schedule));
+    if (headStarts.length > this.headStarts.length) this.headStarts = headStarts;
   }
 
   #keepNotes({ notes, events }: Schedule, { hasOwnSteps }: ScheduledWorld): void {
@@ -297,6 +323,10 @@ export class ScheduleRunner {
 
 function actionsIn({ events }: Schedule): readonly ScheduleAction[] {
   return events.flatMap((event) => ('task' in event ? [] : event));
+}
+
+function kindOfStep(action: ScheduleAction): string {
+  return action.kind === 'fire' ? 'timer' : withoutValues(action.operation.label);
 }
 
 /** Makes these choices, and then takes the first candidate each time. */

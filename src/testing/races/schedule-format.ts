@@ -22,6 +22,8 @@ export const latestFormat = {
   schedulesStreams: true,
   /** Whether a mocked `fetch` is a step, and other mocked requests are reported. */
   watchesMocks: true,
+  /** Whether a wrapped spy, such as `vi.fn()`, is judged by its implementation, and so can be a step. */
+  schedulesSpies: true,
   /** Whether a server's timeout for a blocked request is a timer of the task. */
   controlsServerTimeouts: true,
   /** Whether `performance.now()` and `process.hrtime()` follow sleeps and pauses. */
@@ -50,7 +52,7 @@ export const latestFormat = {
 };
 
 /** Edition 2, such as `[-3, 1, 2]`. */
-const secondFormat: ScheduleFormat = { ...latestFormat, closesFakes: true };
+const secondFormat: ScheduleFormat = { ...latestFormat, closesFakes: true, schedulesSpies: false };
 
 /** Pairs without an edition, such as `[-3, 1]`. */
 const pairsFormat: ScheduleFormat = {

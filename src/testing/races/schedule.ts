@@ -3,7 +3,7 @@ import { endsBefore, realTime, type Activity } from './activity.ts';
 import { connectionReset, type PendingRequest } from './connection.ts';
 import type { ConnectionUse } from './connection-use.ts';
 import type { FreeRun } from './free-run.ts';
-import { overdueRequests, unsentParts } from './held-up.ts';
+import { earlyRequests, overdueCheckouts, overdueRequests, unsentParts } from './held-up.ts';
 import { resultText } from './labels.ts';
 import type { MockedHttp } from './mocked-http.ts';
 import {
@@ -300,6 +300,7 @@ export class Schedule implements TaskHost {
     if (this.isRunning) return;
     this.isRunning = true;
     this.time.useVirtualClock();
+    for (const note of earlyRequests(this.#settings.sockets.all)) this.note(note);
     if (this.format.watchesMocks) this.#settings.mocks.watchFetch();
     this.#freeRun?.begin({
       activity: this.#settings.activity,
@@ -617,6 +618,7 @@ export class Schedule implements TaskHost {
     const { sockets } = this.#settings;
     const isLeftover = this.running.length === 0;
     this.time.advance(ms);
+    for (const note of overdueCheckouts(this.time)) this.note(note);
     if (isLeftover) this.#leftover.idleMs += ms;
     else this.skippedMs += ms;
     sockets.passTime(ms, isLeftover ? 'before the next step' : 'now');

@@ -3,7 +3,7 @@ import { controlDate } from '../../base/global-wrappers.ts';
 import { followSchedule, readRealClock } from '../programs/globals.ts';
 import { realTime } from './activity.ts';
 import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
-import { callers, currentCallSite, isLibrary, type CallSite } from './call-sites.ts';
+import { callers, currentCallSite, isLibrary, type Caller, type CallSite } from './call-sites.ts';
 import {
   currentContext,
   currentHost,
@@ -32,6 +32,14 @@ export interface TaskTimer {
   dueAt: number;
 }
 
+/** A timer of a driver that stays on the real clock. */
+interface DriverTimeout extends Pick<TaskTimer, 'task' | 'node' | 'dueAt'> {
+  /** The number of choices before it was set. */
+  readonly setAt: number;
+  /** Whether it limits the wait for a connection of a pool. Others, such as that of an idle connection, fail no task. */
+  readonly isCheckout: boolean;
+}
+
 /** The packages that manage connections. Their timeouts guard against a server that is slow, which no schedule means to be. */
 const drivers =
   /[\\/](?:pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|mongodb|undici|tarn|sequelize-pool|generic-pool|@prisma)[\\/]|[\\/]runtime[\\/](?:client|library)\.m?js$/;
@@ -52,10 +60,7 @@ export class VirtualTime {
   hasOwnTimers = false;
   #now = realNow();
   #timers: TaskTimer[] = [];
-  /** The timeouts of drivers that stay on the real clock, with the number of choices before each was set. */
-  readonly #unfollowed: (Pick<TaskTimer, 'task' | 'node' | 'dueAt'> & {
-    readonly setAt: number;
-  })[] = [];
+  readonly #unfollowed: DriverTimeout[] = [];
   /** Since when real time passes for it. */
   readonly #flowsSince: number | undefined;
   #isInDriverTimer = false;
@@ -74,11 +79,9 @@ export class VirtualTime {
     this.#now += ms;
   }
 
-  /** The delay of a timeout that a driver has set for a task at this choice, and that hasn't fired although it is due. */
-  overdueDelayMs(task: Task, choice: number): number | undefined {
-    return this.#unfollowed.find(
-      (one) => one.task === task && one.setAt === choice && one.dueAt <= this.now && one.node.isSet,
-    )?.node.delayMs;
+  /** The timeouts of drivers that haven't fired although they are due. */
+  get overdue(): readonly DriverTimeout[] {
+    return this.#unfollowed.filter(({ dueAt, node }) => dueAt <= this.now && node.isSet);
   }
 
   /** The timers that may fire, the next one first. */
@@ -96,7 +99,8 @@ export class VirtualTime {
   adopt(resource: object): void {
     const context = currentContext();
     const node = NodeTimer.of(resource);
-    const files = node === undefined ? [] : callers().map(({ file }) => file);
+    const stack = node === undefined ? [] : callers();
+    const files = stack.map(({ file }) => file);
     const file = files.find((one) => !isTimerModule(one) && !this.#wrappers.has(one));
     if (node === undefined || file?.startsWith('node:') === true) return;
     const owner = ownerOf(file ?? '');
@@ -105,7 +109,9 @@ export class VirtualTime {
     const { task, client } = context;
     const dueAt = this.now + node.delayMs;
     if (owner === 'driver' && isUpkeep) {
-      if (!node.repeats) this.#unfollowed.push({ task, node, dueAt, setAt: task.host.stepCount });
+      const setAt = task.host.stepCount;
+      const isCheckout = stack.some(checksOut);
+      if (!node.repeats) this.#unfollowed.push({ task, node, dueAt, setAt, isCheckout });
       return;
     }
     const isSignal = files.some(isSignalModule);
@@ -199,6 +205,15 @@ export class VirtualTime {
       timer.dueAt = this.now + timer.node.delayMs;
     });
   }
+}
+
+/** Whether a function takes a connection from a driver's pool. */
+function checksOut({ file, name }: Caller): boolean {
+  return (
+    /^(?:connect|acquire|checkOut)$/.test(name) &&
+    /pool|tarn/i.test(file) &&
+    ownerOf(file) === 'driver'
+  );
 }
 
 function isKilledSleep({ task, owner, node, dueAt }: TaskTimer): boolean {

@@ -4,11 +4,11 @@ import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { wrapInvisibly } from '../../base/global-wrappers.ts';
 import { onCalls } from '../../engine/functions/function-internals.ts';
-import { unwrappedDateNow } from '../programs/globals.ts';
+import { isReadingRealClock, unwrappedClocks } from '../programs/globals.ts';
 import { callers, isLibrary } from './call-sites.ts';
 import { isClass, methodsOf } from './client-shapes.ts';
 import { changesFiles } from './node-internals.ts';
-import { earlyClock, synchronousCall } from './notes.ts';
+import { earlyClock, synchronousCall, type SearchNote } from './notes.ts';
 import { ownTask } from './task.ts';
 
 /** A function, and what it gives access to. */
@@ -46,10 +46,16 @@ function listEffects(): readonly Effect[] {
     (name) => changesFiles('node:fs', name) && !/^writev?Sync$/.test(name),
   );
   const { DatabaseSync, StatementSync } = process.getBuiltinModule('node:sqlite');
+  // Node doesn't export this class.
+  const database = new DatabaseSync(':memory:');
+  const tagStore = { prototype: Object.getPrototypeOf(database.createTagStore()) as object };
+  database.close();
   return [
     ...ofFiles.map((name): Effect => [fs, name, `fs.${name}`]),
     ...synchronous(childProcess).map((name): Effect => [childProcess, name, name]),
-    ...[DatabaseSync, StatementSync].flatMap((type) => effectsOfClass(type, 'node:sqlite')),
+    ...[DatabaseSync, StatementSync, tagStore].flatMap((type) =>
+      effectsOfClass(type, 'node:sqlite'),
+    ),
     ...addonClasses().flatMap((type) => effectsOfClass(type, 'a native addon')),
   ];
 }
@@ -68,18 +74,24 @@ function addonClasses(): readonly { readonly prototype: object }[] {
 }
 
 /**
- * Watches whether the user's code calls a `Date.now` that it saved before Faultline could wrap it. Returns a function
- * that ends the watch.
+ * Watches whether the user's code calls a clock that it saved before Faultline could wrap it. Returns a function that
+ * ends the watch.
  */
-export function watchEarlyClock(): () => void {
+export function watchEarlyClocks(note: (note: SearchNote) => void): () => void {
   const noteCall = () => {
     const task = ownTask();
-    if (task === undefined) return false;
-    const files = callers().map(({ file }) => file);
-    const file = files[files.lastIndexOf('node:inspector') + 1] ?? 'node:';
+    if (task === undefined || isReadingRealClock()) return false;
+    const stack = callers();
+    const [top, below] = stack.slice(
+      stack.findLastIndex(({ file }) => file === 'node:inspector') + 1,
+    );
+    // Node's stopwatches are written in JavaScript, so they have a frame of their own.
+    const isClock =
+      top?.file.startsWith('node:') && unwrappedClocks.some(({ name }) => name === top.name);
+    const { file = 'node:' } = (isClock ? below : top) ?? {};
     if (file.startsWith('node:') || isLibrary(file)) return false;
-    task.host.note(earlyClock(task.name));
+    note(earlyClock(task.name));
     return true;
   };
-  return onCalls([unwrappedDateNow], () => '', noteCall);
+  return onCalls(unwrappedClocks, () => '', noteCall);
 }

@@ -1,7 +1,8 @@
 import { EventEmitter } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
 import { types } from 'node:util';
-import { isClass, isClient, hasProperties, methodsOf } from './client-shapes.ts';
+import { sourceText } from '../../engine/functions/function-source.ts';
+import { isClass, isClient, isSpy, hasProperties, methodsOf, type Spy } from './client-shapes.ts';
 import { describeCall } from './labels.ts';
 import { poolTransaction, unscheduledCallback, wrappedData } from './notes.ts';
 import { callers, currentCallSite, isLibrary } from './call-sites.ts';
@@ -191,22 +192,9 @@ export class ClientWrapper {
   #call(made: MadeCall): unknown {
     const { run, self, args, name } = made;
     const task = callingTask();
+    if (isSpy(run)) nameSpy(run, name);
     const key = paceKey(run, args);
-    if (task === undefined || this.#socketFunctions.has(key)) {
-      const given = args.map(
-        (arg) => (removes.test(name) ? this.#knownCallback(arg) : undefined) ?? original(arg),
-      );
-      const value = run.apply(self, given);
-      noteIfOutside(name, value);
-      const isOfTest = task === undefined && currentContext() === undefined;
-      if (!isOfTest || !types.isPromise(value) || isLazy(value))
-        return this.#result(undefined, value);
-      this.earlyCalls.add(made);
-      return this.#result(
-        undefined,
-        value.finally(() => this.earlyCalls.delete(made)),
-      );
-    }
+    if (task === undefined || this.#socketFunctions.has(key)) return this.#callAtOnce(task, made);
     const client = hasProperties(self) ? self : undefined;
     if (
       client !== undefined &&
@@ -234,6 +222,23 @@ export class ClientWrapper {
     const isAsync = types.isPromise(value) && !isLazy(value);
     if (isAsync) this.#learn(key, 'async');
     return this.#result(task, value);
+  }
+
+  #callAtOnce(task: Task | undefined, made: MadeCall): unknown {
+    const { run, self, args, name } = made;
+    const given = args.map(
+      (arg) => (removes.test(name) ? this.#knownCallback(arg) : undefined) ?? original(arg),
+    );
+    const value = run.apply(self, given);
+    noteIfOutside(name, value);
+    const isOfTest = task === undefined && currentContext() === undefined;
+    if (!isOfTest || !types.isPromise(value) || isLazy(value))
+      return this.#result(undefined, value);
+    this.earlyCalls.add(made);
+    return this.#result(
+      undefined,
+      value.finally(() => this.earlyCalls.delete(made)),
+    );
   }
 
   #learn(key: string, pace: Pace): void {
@@ -443,10 +448,15 @@ function queryName(query: object): string {
 function paceKey(run: AnyFunction, args: readonly unknown[]): string {
   let text = paceKeys.get(run);
   if (text === undefined) {
-    text = `${run.name} ${Function.prototype.toString.call(run)}`;
+    text = `${run.name} ${sourceText(run)}`;
     paceKeys.set(run, text);
   }
   return typeof args.at(-1) === 'function' ? `callback ${text}` : text;
+}
+
+/** Gives a spy a pace key of its own. A test may change its implementation between two calls. */
+function nameSpy(spy: Spy, name: string): void {
+  paceKeys.set(spy, `${name} ${sourceText(spy.getMockImplementation?.() ?? spy)}`);
 }
 
 function declaredPace(run: AnyFunction): Pace {

@@ -56,13 +56,13 @@ export function idleTransaction(label: string, timeoutMs: number): SearchNote {
   };
 }
 
-/** Said if a request was blocked for the tasks for longer than a timer that its driver has set for it. */
-export function timeoutOfDriver(label: string, delayMs: number): SearchNote {
+/** Said if a request or a task was blocked for longer than a timer that its driver has set for it. */
+export function timeoutOfDriver(waiter: string, delayMs: number): SearchNote {
   return {
     topic: 'driver timeout',
     why: "a driver's timeout didn't follow the tasks' clock",
     kind: 'gap',
-    text: `"${label}" was blocked for longer than a timeout of ${delayMs} ms that its driver has set. Only timeouts of up to a second follow the tasks' clock, so shorten this timeout for the test.`,
+    text: `${waiter} was blocked for longer than a timeout of ${delayMs} ms that its driver has set. Only timeouts of up to a second follow the tasks' clock, so shorten this timeout for the test.`,
   };
 }
 
