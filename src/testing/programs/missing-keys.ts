@@ -124,17 +124,15 @@ export class MissingKeys {
       isMessageList(id) ? id : model.processes.find((one) => one.id === id && one.program)?.role;
     for (const [name, keys] of this.#keys) {
       const property = model.properties[name]!;
-      const noteTypes = (view: View): View =>
-        new Proxy(view, {
-          get: (_, key): unknown =>
-            key === 'inFlight'
-              ? (type: string) => (this.#unsent.set(type, name), view.inFlight(type))
-              : Reflect.get(view, key),
-        });
       const recordAt = (at: number) => {
         const step = [views[at - 1] ?? views[at]!, views[at]!];
         const given = property.kind === 'stepInvariant' ? step : step.slice(1);
-        return keys.record((watch) => callAll(property, given.map(watch).map(noteTypes)), ownerOf);
+        const call = (watch: (view: View) => View) =>
+          callAll(
+            property,
+            given.map((view) => this.#watchTypes(watch(view), name)),
+          );
+        return keys.record(call, ownerOf);
       };
       requireBuiltInMembers(model, name, this.#spelling, () => {
         // The last state has the most data, and so tells how many states there is time for.
@@ -142,6 +140,17 @@ export class MissingKeys {
         for (let at = 0; at < views.length - 1; at += stride) recordAt(at);
       });
     }
+  }
+
+  /** A view that notes the types of messages for which a property asks. */
+  #watchTypes(view: View, property: string): View {
+    const inFlight = (type: string): unknown => {
+      this.#unsent.set(type, property);
+      return view.inFlight(type);
+    };
+    return new Proxy(view, {
+      get: (_, key): unknown => (key === 'inFlight' ? inFlight : Reflect.get(view, key)),
+    });
   }
 
   #showKeys(run: LiveRun): void {

@@ -1,6 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
-import { sourceText } from '../../engine/functions/function-source.ts';
+import { isNative, sourceText } from '../../engine/functions/function-source.ts';
 import { onCalls } from '../../engine/functions/function-internals.ts';
 import { currentCallSite } from './call-sites.ts';
 import type { Spy } from './client-shapes.ts';
@@ -63,9 +63,11 @@ export class MockedHttp {
     };
   }
 
-  /** Whether the global `fetch` of the last schedule was another than Node's. */
+  /** Whether the global `fetch` of the last schedule may be a mock. A proxy takes no breakpoint, so it doesn't count. */
   get isReplaced(): boolean {
-    return this.#latest !== undefined && !sourceText(this.#latest).includes('internal/deps/undici');
+    const latest = this.#latest;
+    if (latest === undefined || isNative(latest)) return false;
+    return !sourceText(latest).includes('internal/deps/undici');
   }
 
   /**
