@@ -11,6 +11,12 @@ import zlib from 'node:zlib';
 import { controlDate, wrapInvisibly, type DateClock } from '../../base/global-wrappers.ts';
 import { listTemporalClocks } from '../../base/temporal-clock.ts';
 import { wrapDateNow } from '../../protocol/without-clock.ts';
+import {
+  originalKey,
+  readRealClock,
+  scheduleClock,
+  type ScheduleClock,
+} from '../races/schedule-clock.ts';
 import type { SandboxedCode } from './sandboxed-code.ts';
 
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
@@ -64,55 +70,7 @@ export type Override = readonly [
   inSchedule?: (clock: ScheduleClock, real: () => never, given: unknown[]) => unknown,
 ];
 
-/** The clock of the schedule that a race test runs. */
-export interface ScheduleClock {
-  /** The date in milliseconds. */
-  readonly now: () => number;
-  /** How far stopwatches, such as `performance.now()`, are ahead of real time. */
-  readonly aheadMs: () => number;
-}
-
-let scheduleClock: ScheduleClock | undefined;
-
-/** Makes the wrapped clocks follow a schedule, also those that a module has saved. Undefined ends this. */
-export function followSchedule(clock: ScheduleClock | undefined): void {
-  scheduleClock = clock;
-}
-
-/** Reads a wrapped clock as if no schedule ran. */
-export function readRealClock<Time>(read: () => Time): Time {
-  const clock = scheduleClock;
-  scheduleClock = undefined;
-  try {
-    return read();
-  } finally {
-    scheduleClock = clock;
-  }
-}
-
-/** During a race test: whether Faultline itself reads a clock. */
-export function isReadingRealClock(): boolean {
-  return scheduleClock === undefined;
-}
-
 const wrappers = new WeakSet<object>();
-/** Jest loads this module again for each test file. By this key, a new wrapper replaces the old one. */
-const originalKey = Symbol.for('faultline.original');
-
-/** The clocks that a module has got if it was loaded before this one. No wrapper sees their calls. */
-export const unwrappedClocks: readonly (() => unknown)[] = (
-  [
-    [Date, 'now'],
-    [nodePerformance, 'now'],
-    [process, 'hrtime'],
-    [process.hrtime, 'bigint'],
-    [process, 'uptime'],
-    ...listTemporalClocks().map(([name]) => [Temporal.Now, name] as const),
-  ] as const
-).map(([holder, name]) => {
-  const present = Reflect.get(holder, name) as object;
-  return (Reflect.get(present, originalKey) ?? present) as () => unknown;
-});
 
 /** Wraps functions, which still work as before outside of programs. Returns a function that unwraps them. */
 export function wrapFunctions(overrides: readonly Override[]): () => void {
@@ -137,10 +95,11 @@ export function wrapFunction([holder, name, virtual, inSchedule]: Override):
       const program = runningProgram();
       if (program !== undefined)
         return virtual(program, given, (...own) => Reflect.apply(original, self, own), self);
-      if (scheduleClock === undefined || inSchedule === undefined)
+      const clock = scheduleClock();
+      if (clock === undefined || inSchedule === undefined)
         return Reflect.apply(original, self, given);
       const real = () => readRealClock(() => Reflect.apply(original, self, given) as never);
-      return inSchedule(scheduleClock, real, given);
+      return inSchedule(clock, real, given);
     },
   });
   wrappers.add(wrapper);

@@ -1,6 +1,6 @@
 import { createHook } from 'node:async_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
-import { readRealClock } from '../programs/globals.ts';
+import { readRealClock } from './schedule-clock.ts';
 import {
   changesFiles,
   isAtWork,

@@ -74,7 +74,7 @@ export function* methodsOf(value: object): Generator<string> {
 export function isClass(value: object): boolean {
   if (!Object.hasOwn(value, 'prototype')) return false;
   const { prototype, name } = value as { prototype?: object; name: string };
-  if (/^class\b/.test(Function.prototype.toString.call(value))) return true;
+  if (/^class\b/.test(codeOf(value))) return true;
   const isEmpty = prototype === undefined || Object.getOwnPropertyNames(prototype).length < 2;
   return !isEmpty || (/^[A-Z]/.test(name) && !isSpy(value));
 }
@@ -88,6 +88,11 @@ export interface Spy {
 /** Whether the name and the code of a function say nothing about what it does. */
 export function isSpy(value: object): value is Spy {
   return Reflect.get(value, 'mock') !== undefined && currentFormat().schedulesSpies;
+}
+
+/** The source text of a function, whatever its own `toString` says. */
+export function codeOf(value: object): string {
+  return Function.prototype.toString.call(value);
 }
 
 /** Whether a value can have properties. */

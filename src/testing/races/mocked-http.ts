@@ -1,12 +1,12 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
-import { isNative, sourceText } from '../../engine/functions/function-source.ts';
-import { onCalls } from '../../engine/functions/function-internals.ts';
+import { types } from 'node:util';
 import { currentCallSite } from './call-sites.ts';
-import type { Spy } from './client-shapes.ts';
+import { codeOf, type Spy } from './client-shapes.ts';
 import { mockedRequest, savedMock, type SearchNote } from './notes.ts';
 import type { Sockets } from './sockets.ts';
 import { callingTask, runIn } from './task.ts';
+import { watchCalls } from './unscheduled-calls.ts';
 
 /** Node announces on these channels that `fetch` or `node:http` sends a request. */
 const sendChannels = ['undici:client:sendHeaders', 'http.client.request.start'];
@@ -66,8 +66,8 @@ export class MockedHttp {
   /** Whether the global `fetch` of the last schedule may be a mock. A proxy takes no breakpoint, so it doesn't count. */
   get isReplaced(): boolean {
     const latest = this.#latest;
-    if (latest === undefined || isNative(latest)) return false;
-    return !sourceText(latest).includes('internal/deps/undici');
+    if (latest === undefined || types.isProxy(latest)) return false;
+    return !codeOf(latest).includes('internal/deps/undici');
   }
 
   /**
@@ -79,16 +79,15 @@ export class MockedHttp {
     const countCalls = () => this.#latest?.mock?.calls?.length;
     const noteCall = () => {
       const task = callingTask();
-      if (task === undefined || this.#isWatched) return false;
+      if (task === undefined || this.#isWatched) return;
       const call = { task: task.name, sentCount: this.#sentCount };
       const before = countCalls();
       // All spies have the same code, and so the same breakpoint.
       queueMicrotask(() => {
         if (before === undefined || before !== countCalls()) saved ??= call;
       });
-      return false;
     };
-    const end = onCalls([this.#latest!], () => '', noteCall);
+    const end = watchCalls([this.#latest!], noteCall);
     return () => {
       end();
       // A wrapper for monitoring passes the request on to a socket.

@@ -1,6 +1,6 @@
 import { createHook } from 'node:async_hooks';
 import { controlDate } from '../../base/global-wrappers.ts';
-import { followSchedule, readRealClock } from '../programs/globals.ts';
+import { followSchedule, readRealClock } from './schedule-clock.ts';
 import { realTime } from './activity.ts';
 import { isSignalModule, isTimerModule, NodeTimer } from './node-internals.ts';
 import { callers, currentCallSite, isLibrary, type Caller, type CallSite } from './call-sites.ts';

@@ -2,9 +2,9 @@
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
+import { runInThisContext } from 'node:vm';
 import { wrapInvisibly } from '../../base/global-wrappers.ts';
-import { onCalls } from '../../engine/functions/function-internals.ts';
-import { isReadingRealClock, unwrappedClocks } from '../programs/globals.ts';
+import { scheduleClock, unwrappedClocks } from './schedule-clock.ts';
 import { callers, isLibrary } from './call-sites.ts';
 import { isClass, methodsOf } from './client-shapes.ts';
 import { changesFiles } from './node-internals.ts';
@@ -80,7 +80,7 @@ function addonClasses(): readonly { readonly prototype: object }[] {
 export function watchEarlyClocks(note: (note: SearchNote) => void): () => void {
   const noteCall = () => {
     const task = ownTask();
-    if (task === undefined || isReadingRealClock()) return false;
+    if (task === undefined || scheduleClock() === undefined) return;
     const stack = callers();
     const [top, below] = stack.slice(
       stack.findLastIndex(({ file }) => file === 'node:inspector') + 1,
@@ -89,9 +89,29 @@ export function watchEarlyClocks(note: (note: SearchNote) => void): () => void {
     const isClock =
       top?.file.startsWith('node:') && unwrappedClocks.some(({ name }) => name === top.name);
     const { file = 'node:' } = (isClock ? below : top) ?? {};
-    if (file.startsWith('node:') || isLibrary(file)) return false;
+    if (file.startsWith('node:') || isLibrary(file)) return;
     note(earlyClock(task.name));
-    return true;
   };
-  return onCalls(unwrappedClocks, () => '', noteCall);
+  return watchCalls(unwrappedClocks, noteCall);
+}
+
+/** Reports each call of some functions, also of built-in ones, with a breakpoint. Returns a function that ends this. */
+export function watchCalls(functions: readonly object[], onCall: () => void): () => void {
+  const session = new (process.getBuiltinModule('node:inspector').Session)();
+  session.connect();
+  session.on('Debugger.paused', () => {
+    onCall();
+    session.post('Debugger.resume');
+  });
+  session.post('Debugger.enable');
+  // The inspector sees only the main context, and Jest runs tests in another one. It answers before `post` returns.
+  const main = runInThisContext('globalThis') as { faultline$$watched?: object };
+  for (const code of functions) {
+    main.faultline$$watched = code;
+    session.post('Runtime.evaluate', { expression: 'faultline$$watched' }, (_, { result }) =>
+      session.post('Debugger.setBreakpointOnFunctionCall', { objectId: result.objectId }),
+    );
+  }
+  delete main.faultline$$watched;
+  return () => session.disconnect();
 }

@@ -1,8 +1,15 @@
 import { EventEmitter } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
 import { types } from 'node:util';
-import { sourceText } from '../../engine/functions/function-source.ts';
-import { isClass, isClient, isSpy, hasProperties, methodsOf, type Spy } from './client-shapes.ts';
+import {
+  codeOf,
+  isClass,
+  isClient,
+  isSpy,
+  hasProperties,
+  methodsOf,
+  type Spy,
+} from './client-shapes.ts';
 import { describeCall } from './labels.ts';
 import { poolTransaction, unscheduledCallback, wrappedData } from './notes.ts';
 import { callers, currentCallSite, isLibrary } from './call-sites.ts';
@@ -448,7 +455,7 @@ function queryName(query: object): string {
 function paceKey(run: AnyFunction, args: readonly unknown[]): string {
   let text = paceKeys.get(run);
   if (text === undefined) {
-    text = `${run.name} ${sourceText(run)}`;
+    text = `${run.name} ${codeOf(run)}`;
     paceKeys.set(run, text);
   }
   return typeof args.at(-1) === 'function' ? `callback ${text}` : text;
@@ -456,7 +463,7 @@ function paceKey(run: AnyFunction, args: readonly unknown[]): string {
 
 /** Gives a spy a pace key of its own. A test may change its implementation between two calls. */
 function nameSpy(spy: Spy, name: string): void {
-  paceKeys.set(spy, `${name} ${sourceText(spy.getMockImplementation?.() ?? spy)}`);
+  paceKeys.set(spy, `${name} ${codeOf(spy.getMockImplementation?.() ?? spy)}`);
 }
 
 function declaredPace(run: AnyFunction): Pace {
