@@ -170,6 +170,23 @@ describe('A saved clock', () => {
     expect(outputWith('Date.now', body)).toContain('reads the real clock');
   });
 
+  it('is followed or named if the CommonJS copy runs the test, as it does without XState', () => {
+    const project = scratchProject({
+      'early.js': 'export const { now } = Date;',
+      'test.js': `import { now as early } from './early.js';
+        import ${JSON.stringify(pathToFileURL(join(top, 'dist/testing.js')))};
+        const { now: late } = Date;
+        const { default: testing } = await import(${JSON.stringify(pathToFileURL(join(top, 'dist/testing.cjs')))});
+        await testing.expectEveryInterleaving(({ run }) => run('worker', async () => {
+          const startMs = early() && late();
+          await new Promise((resolve) => setTimeout(resolve, 60_000));
+          if (late() - startMs < 60_000) throw new Error('The clock stood still.');
+        }));`,
+    });
+    const output = execFileSync(process.execPath, ['test.js'], { cwd: project.at('.') });
+    expect(String(output)).toContain('not complete, because worker reads the real clock');
+  });
+
   it('is not named if it is controlled', () => {
     const clock =
       '() => (console.time(), console.timeEnd(), Date.now() + performance.now() + process.hrtime()[0])';

@@ -10,43 +10,57 @@ export interface ScheduleClock {
   readonly aheadMs: () => number;
 }
 
-let current: ScheduleClock | undefined;
+/** Jest loads the wrappers again for each test file. By this key, a new wrapper replaces the old one. */
+export const originalKey = Symbol.for('faultline.original');
+
+interface SharedClocks {
+  current: ScheduleClock | undefined;
+  readonly unwrapped: readonly (() => unknown)[];
+}
+
+// Without XState, the ES module wraps the clocks, but the CommonJS copy runs the schedules. So all copies share this.
+const sharedKey = Symbol.for('faultline.scheduleClock');
+const shared = (Reflect.get(globalThis, sharedKey) as SharedClocks | undefined) ?? {
+  current: undefined,
+  unwrapped: listClocks(),
+};
+Reflect.defineProperty(globalThis, sharedKey, { value: shared, configurable: true });
+
+/** The clocks that a module has got if it was loaded before this one. No wrapper sees their calls. */
+export const unwrappedClocks = shared.unwrapped;
 
 /** Makes the wrapped clocks follow a schedule, also those that a module has saved. Undefined ends this. */
 export function followSchedule(clock: ScheduleClock | undefined): void {
-  current = clock;
+  shared.current = clock;
 }
 
 /** Reads a wrapped clock as if no schedule ran. */
 export function readRealClock<Time>(read: () => Time): Time {
-  const clock = current;
-  current = undefined;
+  const clock = shared.current;
+  shared.current = undefined;
   try {
     return read();
   } finally {
-    current = clock;
+    shared.current = clock;
   }
 }
 
 /** Undefined outside of race tests, and while Faultline itself reads a clock. */
 export function scheduleClock(): ScheduleClock | undefined {
-  return current;
+  return shared.current;
 }
 
-/** Jest loads the wrappers again for each test file. By this key, a new wrapper replaces the old one. */
-export const originalKey = Symbol.for('faultline.original');
-
-/** The clocks that a module has got if it was loaded before this one. No wrapper sees their calls. */
-export const unwrappedClocks: readonly (() => unknown)[] = (
-  [
+function listClocks(): readonly (() => unknown)[] {
+  const places = [
     [Date, 'now'],
     [nodePerformance, 'now'],
     [process, 'hrtime'],
     [process.hrtime, 'bigint'],
     [process, 'uptime'],
     ...listTemporalClocks().map(([name]) => [Temporal.Now, name] as const),
-  ] as const
-).map(([holder, name]) => {
-  const present = Reflect.get(holder, name) as object;
-  return (Reflect.get(present, originalKey) ?? present) as () => unknown;
-});
+  ] as const;
+  return places.map(([holder, name]) => {
+    const present = Reflect.get(holder, name) as object;
+    return (Reflect.get(present, originalKey) ?? present) as () => unknown;
+  });
+}
