@@ -2,13 +2,13 @@
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
+import { runInThisContext } from 'node:vm';
 import { wrapInvisibly } from '../../base/global-wrappers.ts';
-import { onCalls } from '../../engine/functions/function-internals.ts';
-import { unwrappedDateNow } from '../programs/globals.ts';
+import { scheduleClock, unwrappedClocks } from './schedule-clock.ts';
 import { callers, isLibrary } from './call-sites.ts';
 import { isClass, methodsOf } from './client-shapes.ts';
 import { changesFiles } from './node-internals.ts';
-import { earlyClock, synchronousCall } from './notes.ts';
+import { earlyClock, synchronousCall, type SearchNote } from './notes.ts';
 import { ownTask } from './task.ts';
 
 /** A function, and what it gives access to. */
@@ -46,10 +46,16 @@ function listEffects(): readonly Effect[] {
     (name) => changesFiles('node:fs', name) && !/^writev?Sync$/.test(name),
   );
   const { DatabaseSync, StatementSync } = process.getBuiltinModule('node:sqlite');
+  // Node doesn't export this class.
+  const database = new DatabaseSync(':memory:');
+  const tagStore = { prototype: Object.getPrototypeOf(database.createTagStore()) as object };
+  database.close();
   return [
     ...ofFiles.map((name): Effect => [fs, name, `fs.${name}`]),
     ...synchronous(childProcess).map((name): Effect => [childProcess, name, name]),
-    ...[DatabaseSync, StatementSync].flatMap((type) => effectsOfClass(type, 'node:sqlite')),
+    ...[DatabaseSync, StatementSync, tagStore].flatMap((type) =>
+      effectsOfClass(type, 'node:sqlite'),
+    ),
     ...addonClasses().flatMap((type) => effectsOfClass(type, 'a native addon')),
   ];
 }
@@ -68,18 +74,44 @@ function addonClasses(): readonly { readonly prototype: object }[] {
 }
 
 /**
- * Watches whether the user's code calls a `Date.now` that it saved before Faultline could wrap it. Returns a function
- * that ends the watch.
+ * Watches whether the user's code calls a clock that it saved before Faultline could wrap it. Returns a function that
+ * ends the watch.
  */
-export function watchEarlyClock(): () => void {
+export function watchEarlyClocks(note: (note: SearchNote) => void): () => void {
   const noteCall = () => {
     const task = ownTask();
-    if (task === undefined) return false;
-    const files = callers().map(({ file }) => file);
-    const file = files[files.lastIndexOf('node:inspector') + 1] ?? 'node:';
-    if (file.startsWith('node:') || isLibrary(file)) return false;
-    task.host.note(earlyClock(task.name));
-    return true;
+    if (task === undefined || scheduleClock() === undefined) return;
+    const stack = callers();
+    const [top, below] = stack.slice(
+      stack.findLastIndex(({ file }) => file === 'node:inspector') + 1,
+    );
+    // Node's stopwatches are written in JavaScript, so they have a frame of their own.
+    const isClock =
+      top?.file.startsWith('node:') && unwrappedClocks.some(({ name }) => name === top.name);
+    const { file = 'node:' } = (isClock ? below : top) ?? {};
+    if (file.startsWith('node:') || isLibrary(file)) return;
+    note(earlyClock(task.name));
   };
-  return onCalls([unwrappedDateNow], () => '', noteCall);
+  return watchCalls(unwrappedClocks, noteCall);
+}
+
+/** Reports each call of some functions, also of built-in ones, with a breakpoint. Returns a function that ends this. */
+export function watchCalls(functions: readonly object[], onCall: () => void): () => void {
+  const session = new (process.getBuiltinModule('node:inspector').Session)();
+  session.connect();
+  session.on('Debugger.paused', () => {
+    onCall();
+    session.post('Debugger.resume');
+  });
+  session.post('Debugger.enable');
+  // The inspector sees only the main context, and Jest runs tests in another one. It answers before `post` returns.
+  const main = runInThisContext('globalThis') as { faultline$$watched?: object };
+  for (const code of functions) {
+    main.faultline$$watched = code;
+    session.post('Runtime.evaluate', { expression: 'faultline$$watched' }, (_, { result }) =>
+      session.post('Debugger.setBreakpointOnFunctionCall', { objectId: result.objectId }),
+    );
+  }
+  delete main.faultline$$watched;
+  return () => session.disconnect();
 }
