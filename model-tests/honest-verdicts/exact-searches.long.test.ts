@@ -323,7 +323,7 @@ describe('What a check does not run is an error or a condition of its verdict', 
       self.send({ type: 'late' });
     const entry = (given: never) => helper(given);
     const client = chart({ initial: 'up', states: { up: { entry, on: { late: 'bad' } }, bad } });
-    expect(outcomeOf(protocolOf({ client: role(client) }))).toBe('holds unless a function in up');
+    expect(outcomeOf(protocolOf({ client: role(client) }))).toBe('FL205');
   });
 
   const watched = (watcher: AnyStateMachine) =>

@@ -47,7 +47,7 @@ export const monitorSpecs: Readonly<Record<string, WrittenSpec>> = {
   ),
   'misspells an observation': lock(
     chart("free: { on: { enterd: 'bad' } }, bad: { tags: 'violation' }"),
-    'waits for "enterd", which no process ever emits. The nearest name is "entered".',
+    '[FL310] The monitor mutex asks for the observation "enterd", which no chart has. Fix: write "entered".',
   ),
   // The chart has this observation, so a longer walk might still make it.
   'waits for an observation of an unreachable state': {
@@ -68,7 +68,7 @@ export const monitorSpecs: Readonly<Record<string, WrittenSpec>> = {
   },
   'reads a missing field': lock(
     observing('entered: ({ holder }, { form }) => (holder ?? form) === form && { holder: form }'),
-    'reads the field "form", which no observation "entered" has. The nearest name is "from".',
+    '[FL310] The monitor mutex reads "form", which no observation "entered" ever has. Fix: write "from".',
   ),
   'reads a field of another observation': lock(
     observing('entered: () => ({}), left: (_, { lease }) => lease === undefined && {}'),
@@ -76,13 +76,13 @@ export const monitorSpecs: Readonly<Record<string, WrittenSpec>> = {
   ),
   'reads a missing field inside another': lock(
     observing('entered: (_, { lease }) => !(lease.trem > 0) && {}'),
-    'reads the field "lease.trem", which no observation "entered" has. The nearest name is "lease.term".',
+    '[FL310] The monitor mutex reads "lease.trem", which no observation "entered" ever has. Fix: write "lease.term".',
   ),
   'misspells its own memory': lock(
     observing(
       'entered: ({ holdr }, { from }) => !holdr && { holder: from }, left: () => ({ holder: null })',
     ),
-    'reads the field "holdr", which its context never has. The nearest name is "holder".',
+    '[FL310] The monitor mutex reads "holdr", which no context of mutex ever has. Fix: write "holder".',
   ),
   'misspells the tag': lock(
     chart(
@@ -98,11 +98,11 @@ export const monitorSpecs: Readonly<Record<string, WrittenSpec>> = {
   ),
   'records calls, but no answers': lock(
     "linearizable('atomic', register, { entered: ({ from }) => ({ client: from, call: 'get' }), lefft: ({ from }) => ({ client: from, answer: 1 }) })",
-    'waits for "lefft"',
+    '[FL310] The monitor mutex asks for the observation "lefft"',
   ),
   'records answers only if a missing field is set': lock(
     "linearizable('atomic', register, { entered: ({ from }) => ({ client: from, call: 'get' }), left: ({ from, ok }) => (ok ? { client: from, answer: 1 } : undefined) })",
-    'reads the field "ok"',
+    '[FL310] The monitor mutex reads "ok"',
   ),
   'forbids an observation that a chart can make': lock(observing('panicked: () => false')),
   'looks processes up in its memory': lock(
@@ -132,33 +132,33 @@ export const moreMonitorSpecs: Readonly<Record<string, WrittenSpec>> = {
     counting(
       '(state, call) => ({ state: { count: state.count + (call.amuont ?? 0) }, answer: state.count })',
     ),
-    'reads the field "amuont" in "invoke", which no call has. The nearest name is "amount".',
+    '[FL310] The monitor mutex reads "amuont", which no call of "invoke" ever has. Fix: write "amount".',
   ),
   'reads a missing field of the sequential state': lock(
     counting(
       '(state, call) => ({ state: { count: state.count + call.amount }, answer: state.cuont ?? 0 })',
     ),
-    'reads the field "cuont" in "invoke", which no state has. The nearest name is "count".',
+    '[FL310] The monitor mutex reads "cuont", which no state of "invoke" ever has. Fix: write "count".',
   ),
   'asks a Set for its length': lock(
     "monitor('one holder', observer({ inside: new Set() }, { entered: ({ inside }, { from }) => !(inside.length > 0) && { inside: new Set([...inside, from]) } }))",
-    'reads the field "inside.length", which its context never has. The nearest name is "inside.size".',
+    '[FL310] The monitor mutex reads "inside.length", which no context of mutex ever has. Fix: read a key that exists, such as "inside.size".',
   ),
   'asks a list for its size, in a chart': lock(
     "monitor('one holder', createMachine({ context: { inside: [] }, initial: 'fine', states: { bad: { tags: 'violation' }, fine: { on: { entered: [{ guard: ({ context }) => context.inside.size > 0, target: 'bad' }, { actions: assign({ inside: ({ context, event }) => [...context.inside, event.from] }) }] } } } }))",
-    'reads the field "inside.size", which its context never has. The nearest name is "inside.length".',
+    '[FL310] The monitor mutex reads "inside.size", which no context of mutex ever has. Fix: read a key that exists, such as "inside.length".',
   ),
   'reads a missing field of the records in a Set': lock(
     "monitor('one holder', observer({ leases: new Set() }, { entered: ({ leases }, { lease }) => ![...leases].some((one) => one.trem === lease.term) && { leases: new Set([lease]) } }))",
-    'reads the field "leases[].trem"',
+    '[FL310] The monitor mutex reads "leases[].trem"',
   ),
   'tests for a missing field': lock(
     observing("entered: (_, event) => !('leas' in event) && {}"),
-    'reads the field "leas"',
+    '[FL310] The monitor mutex reads "leas"',
   ),
   'reads a missing field of a record whose keys vary': lock(
     "monitor('one holder', observer({ last: {} }, { entered: ({ last }, { from }) => !last.isInside && { last: { holder: from } } }))",
-    'reads the field "last.isInside"',
+    '[FL310] The monitor mutex reads "last.isInside"',
   ),
   'looks up computed keys that resemble each other': lock(
     "monitor('no second term', observer({ seen: {} }, { entered: ({ seen }, { from, lease }) => !seen[`${from}:${lease.term + 1}`] && { seen: { ...seen, [`${from}:${lease.term}`]: true } } }))",
@@ -198,6 +198,8 @@ export const protocol = defineProtocol({ id: 'job', roles: () => ({ job: role(jo
 const ofBudget = 'const spend = () => budget.spend(), isSpent = () => budget.isSpent();';
 const counter =
   'let used = 0; export const spend = () => { used += 1; }, isSpent = () => used > 1e6;';
+/** Without a fresh copy of the modules, nothing shows that a write changes no step. */
+const refusesUsed = { librarySays: '[FL214] A chart or a property depends on the variable "used"' };
 const lateNote = 'if (context.failures === 20) context.notes.push(1);';
 const hasNotes = 'isSpent = (context) => context.notes.length > 0';
 
@@ -221,15 +223,16 @@ function randomInput(declaration: string, others: WrittenSpec['files'] = {}): Wr
 
 /** Charts that use something outside their context. Repeating some steps shows no effect of most writes. */
 export const outerSpecs: Readonly<Record<string, WrittenSpec>> = {
-  'counts in its module': job(counter, 'outer variable used'),
+  'counts in its module': job(counter, 'outer variable used', refusesUsed),
   'counts in an imported module': job(
     "import { spend, isSpent } from './budget.mjs';",
     'outer variable used',
-    { files: { 'budget.mjs': counter } },
+    { ...refusesUsed, files: { 'budget.mjs': counter } },
   ),
   'counts in a closure': job(
     `const budget = ((used) => ({ spend: () => { used++; }, isSpent: () => used > 1e6 }))(0); ${ofBudget}`,
     'outer variable used',
+    refusesUsed,
   ),
   'counts in a private field': job(
     `class Budget { #used = 0; spend() { this.#used++; } isSpent() { return this.#used > 1e6; } }
@@ -323,7 +326,7 @@ export const protocol = defineProtocol({ id: 'election', roles: () => ({ node: r
 export const stimuliSpecs: Readonly<Record<string, WrittenSpec>> = {
   'misspells a key inside another': election(
     "({ context }) => (context.disk.trem > 0 ? ['win'] : [])",
-    'never offered an event. It reads the key "disk.trem", which the context never has (did you mean "disk.term"?).',
+    '[FL310] The function "stimuli" of role "node" reads "disk.trem", which no context of node ever has. Fix: write "disk.term".',
   ),
   'offers only misspelled events': election(
     "({ context }) => (context.disk.term > 0 ? ['wn'] : [])",
@@ -363,15 +366,22 @@ const neverFired =
 
 /** Properties that can't fail or that rest on an assumption, and one that only looks like it. */
 export const propertySpecs: Readonly<Record<string, WrittenSpec>> = {
-  'misspells a key': shift(ofEach('context.wroking !== true'), 'asks for the key "wroking"'),
+  'misspells a key': shift(
+    ofEach('context.wroking !== true'),
+    '[FL310] The property rule reads "wroking"',
+  ),
+  'reads a key that is never set': shift(ofEach('!context.isLate'), 'asks for the key "isLate"', {
+    working: 'on: { never: { actions: assign({ isLate: true }) } }',
+    needsAllStates: true,
+  }),
   'misspells a key inside a value': shift(
     ofEach('!(context.shifts.day?.huors > 7)'),
-    'asks for the key "shifts.day.huors"',
+    '[FL310] The property rule reads "shifts.day.huors"',
   ),
   'reads a record whose keys come': shift(ofEach('!(context.shifts.day?.hours > 8)'), undefined),
   'misspells a message': shift(
     "invariant('no grant', (view) => view.inFlight('grnat').length === 0)",
-    'asks for the message type "grnat"',
+    '[FL310] The property rule asks for the message "grnat"',
   ),
   'reads only constants': shift(
     ofEach('context.limit === 1'),

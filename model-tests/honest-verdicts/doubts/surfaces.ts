@@ -119,7 +119,7 @@ export async function expectSameDoubts(spec: WrittenSpec, isSeenInLab: boolean) 
 
   if (librarySays === undefined) expect(library.stderr).toBe('');
   else expect(flat(library.stderr)).toContain(librarySays);
-  if (librarySays === says) expect(library.code === 0).toBe(!isRejected);
+  expect(library.code === 0).toBe(!isError(librarySays));
 
   if (isRejected) {
     const [code] = /\[FL\d+\]/.exec(command.stderr)!;

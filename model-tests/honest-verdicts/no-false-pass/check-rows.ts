@@ -71,17 +71,14 @@ export const checkRows: Rows = {
       expect(await jsonOf(line)).toMatchObject({ properties: [{ cutOff: { stepsToBounds: 3 } }] });
       return says(line, 'After 1 step, the goal of asked can no longer be reached');
     },
-    'a property asks for a context key that never occurs': async () => {
+    'a property asks for a context key that no chart sets': () => {
       const line = `check ${bounded('key', 'invariant', "view.process('client').context.attempts !== 9")}`;
-      expect(await jsonOf(line)).toMatchObject({
-        properties: [{ missing: [{ name: 'attempts' }] }],
-      });
-      return says(line, 'the key "attempts"', 'The nearest name is "attempt"');
+      return says(line, '[FL310] The property asked reads "attempts"', 'write "attempt"');
     },
     'a property asks for a message type that is never sent': async () => {
-      const line = `check ${bounded('type', 'invariant', "view.inFlight('dome').length < 2")}`;
-      expect(await jsonOf(line)).toMatchObject({ properties: [{ missing: [{ name: 'dome' }] }] });
-      return says(line, 'the message type "dome"', 'The nearest name is "done"');
+      const line = `check ${bounded('type', 'invariant', "view.inFlight('gone').length < 2")}`;
+      expect(await jsonOf(line)).toMatchObject({ properties: [{ missing: [{ name: 'gone' }] }] });
+      return says(line, 'the message type "gone"', 'The nearest name is "done"');
     },
     'all that an invariant reads has one value in every state': async () => {
       const line = `check ${bounded('constant', 'invariant', "view.process('client').context.error !== 'lost'")}`;

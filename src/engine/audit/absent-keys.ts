@@ -1,4 +1,5 @@
 import { keyOf, parseFunction } from '../functions/function-source.ts';
+import { helpersOf } from '../functions/helpers.ts';
 import { runFunctionsIn } from '../functions/outer-variables.ts';
 import { nearest } from '../../protocol/nearest.ts';
 import { isObject } from '../../protocol/records.ts';
@@ -12,12 +13,19 @@ export interface AbsentKey {
   readonly known: readonly string[];
   /** The one of them that looks like it, if any. */
   readonly similar: string | undefined;
+  /** The key without the name of the argument, and the keys in its place without their paths. */
+  readonly path: KeyPath;
+  readonly beside: readonly string[];
+  /** Whether it resembles no other key, and is read only by code that may serve other data too. */
+  readonly mayBeOptional: boolean;
 }
 
 /** Tells the fields of a record from the keys of a table, which may well be missing. */
 export interface KeyKinds {
-  /** Whether the code spells a name out as a key: `lease.term`. The code of helpers is unknown. */
+  /** Whether the code spells a name out as a key: `lease.term`. Helpers don't count. */
   readonly isField: (name: string) => boolean;
+  /** The same for the nearest helpers. */
+  readonly isHelperField: (name: string) => boolean;
   /** Whether a name is a value, such as the id of a process. */
   readonly isValue: (name: string) => boolean;
   /** Judges the keys of tables. Without it, they are never reported. */
@@ -35,8 +43,9 @@ export interface KeyKinds {
 export function confirmAbsent(
   missed: KeyPath,
   values: () => Iterable<unknown>,
-  { isField, isValue, spelling }: KeyKinds,
+  kinds: KeyKinds,
 ): AbsentKey | undefined {
+  const { isField, isValue, spelling } = kinds;
   const [root, ...path] = missed;
   const name = path.at(-1)!;
   const mayBeMisspelled = () => (spelling?.unknownWords(name).length ?? 0) > 0;
@@ -59,7 +68,15 @@ export function confirmAbsent(
     name: withPath(name),
     known: keys.known.map(withPath),
     similar: similar && withPath(similar),
+    path: [...place, name],
+    beside: keys.known,
+    mayBeOptional: similar === undefined && !isNamed(place, name, kinds),
   };
+}
+
+/** Whether the user's code expects a key. XState and packages test any object for keys such as `sessionId` and `length`. */
+function isNamed(place: KeyPath, name: string, { isField, isHelperField }: KeyKinds): boolean {
+  return isField(name) || (place.length === 0 && name !== 'length' && isHelperField(name));
 }
 
 /** A path as users would write it: `log[].term`. */
@@ -133,21 +150,26 @@ export function keyKindsIn(declarations: unknown, data: () => readonly unknown[]
   const parsed = () => runFunctionsIn(declarations).flatMap((code) => parseFunction(code) ?? []);
   let fields: ReadonlySet<string | undefined> | undefined;
   let values: ReadonlySet<string> | undefined;
-  const isRead = ({ type }: { readonly type: string }) => type !== 'ObjectExpression';
   return {
-    isField: (name) => {
-      fields ??= new Set(
-        parsed().flatMap((code) =>
-          code.nodes
-            .filter((node) => node.type !== 'Property' || isRead(code.parentOf(node)!))
-            .map(keyOf),
-        ),
-      );
-      return fields.has(name);
-    },
+    isField: (name) => (fields ??= fieldsIn(runFunctionsIn(declarations))).has(name),
+    isHelperField: (name) => fieldsIn(helpersOf(runFunctionsIn(declarations))).has(name),
     isValue: (name) =>
       (values ??= stringsIn([data(), parsed().map(({ strings }) => strings)])).has(name),
   };
+}
+
+function fieldsIn(functions: readonly object[]): ReadonlySet<string | undefined> {
+  return new Set(
+    functions
+      .flatMap((code) => parseFunction(code) ?? [])
+      .flatMap((code) =>
+        code.nodes
+          .filter(
+            (node) => node.type !== 'Property' || code.parentOf(node)!.type !== 'ObjectExpression',
+          )
+          .map(keyOf),
+      ),
+  );
 }
 
 function stringsIn(data: unknown, found = new Set<string>(), seen = new Set<object>()) {

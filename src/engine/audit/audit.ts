@@ -1,4 +1,7 @@
 import { groupedBy } from '../../base/maps.ts';
+import { helpersOf } from '../functions/helpers.ts';
+import { declaredCode, runFunctionsIn } from '../functions/outer-variables.ts';
+import { skippedActionsOf } from '../statechart/plain-actions.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import type {
   AbsentName,
@@ -7,8 +10,10 @@ import type {
   SearchResult,
 } from '../verdict/verdict.ts';
 import { findEqualPartReaders } from './equal-parts.ts';
+import { requireSameFirstSteps } from './followed-steps.ts';
 import { areChangesForbidden } from './forbidden-values.ts';
 import { findAbsentReplyFields, type AbsentReplyField } from './reply-fields.ts';
+import { requireNoSharedWrite } from './shared-writes.ts';
 import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
 import { withVacuity } from './vacuity.ts';
 
@@ -60,6 +65,8 @@ export interface Audited {
  * failed: a name that never occurs, data that never changes, stimuli that are never offered. After a violation, it only
  * looks for fields that charts miss in the replies of servers, which may have caused the violation.
  *
+ * @throws FaultlineError `FL214` for a step that depends on an outer variable, `FL310` for a name that can never exist.
+ *
  * Cost: at most one more call for each distinct local step. There are far fewer of them than states.
  */
 export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
@@ -68,6 +75,8 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
     return { properties: seen.properties, doubts: [] };
   const inReplies = replyDoubts(findAbsentReplyFields(stateSlots, extent === 'all'), extent);
   if (extent === 'until stopped') return { properties: seen.properties, doubts: inReplies };
+  requireSameFirstSteps(stateSlots);
+  requireNoSkippedWrite(stateSlots);
   const properties = withVacuity(seen.properties, stateSlots, extent);
   const absent = properties.flatMap(({ name: property, missing = [] }) =>
     missing.map((absent): AuditDoubt => ({ kind: 'absent name', property, absent, extent })),
@@ -81,10 +90,19 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
   const equal = properties.flatMap(({ name: property, trace }): AuditDoubt[] =>
     trace === undefined && readers.has(property) ? [{ kind: 'equal objects', property }] : [],
   );
-  const unoffered = findUnofferedStimuli(stateSlots)
+  const unoffered = findUnofferedStimuli(stateSlots, true)
     .filter(({ missing }) => extent === 'all' || missing.length > 0)
     .map((one): AuditDoubt => ({ kind: 'unoffered stimuli', ...one, extent }));
   return { properties, doubts: [...inReplies, ...absent, ...constant, ...equal, ...unoffered] };
+}
+
+/** A plain function isn't called, so the variables that it would change keep their first values. */
+function requireNoSkippedWrite({ model }: StateSlots): void {
+  const withHelpers = (functions: readonly object[]) => [...functions, ...helpersOf(functions)];
+  const skipped = model.processes.flatMap(({ chart }) => [...skippedActionsOf(chart.config)]);
+  requireNoSharedWrite(withHelpers(skipped), () =>
+    withHelpers(runFunctionsIn(declaredCode(model))),
+  );
 }
 
 function extentOf({

@@ -5,6 +5,7 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { StateSlots } from '../system/state-slots.ts';
+import { FaultlineError } from '../../base/errors.ts';
 import { groupedBy } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -43,7 +44,7 @@ export function followSteps(stateSlots: StateSlots): readonly (readonly RetakenS
 function follow(model: Model, index: number, table: ChartTable): readonly RetakenStep[] {
   const { states, steps } = table;
   const call = callerIn(model, index, states.values);
-  const owner = 'locals' in table ? table.declaration.id : table.owner;
+  const owner = ownerOf(table);
   // A guard may have kept a stimulus from being a step. A single machine has too many of those.
   const calls = [...knownCalls(table)].filter(
     ({ state, trigger }) =>
@@ -115,6 +116,37 @@ export function findDifferentIn(
   return undefined;
 }
 
+/** So many steps are taken again after each search, in equal shares for the processes and monitors. That takes about 2 ms. */
+const retakenMax = 128;
+
+/**
+ * Takes the first steps of a search again. The search has computed each of them once, so a later write to a variable outside
+ * the charts has had no effect on it. This needs no fresh copy of the modules, and also covers the variables of packages.
+ *
+ * @throws FaultlineError `FL214` if a step has another result now.
+ */
+export function requireSameFirstSteps({ model, processes, monitors }: StateSlots): void {
+  const tables = [...processes, ...monitors];
+  for (const [index, table] of tables.entries()) {
+    const call = callerIn(model, index, table.states.values);
+    for (const { state, trigger } of knownCalls(table).take(
+      Math.ceil(retakenMax / tables.length),
+    )) {
+      if (trigger === undefined) continue;
+      const from = table.states.stateAt(state);
+      const known = { result: '', step: table.steps.get(state, trigger)! };
+      const again = call(from, trigger, known);
+      if (again === known || again.step === undefined) continue;
+      if (again.result !== resultText(known.step))
+        throw dependsOn([], { owner: ownerOf(table), from, trigger }, 'after the check');
+    }
+  }
+}
+
+function ownerOf(table: ChartTable): string {
+  return 'locals' in table ? table.declaration.id : table.owner;
+}
+
 /** About this many steps are taken between the steps of other processes. That covers every pair in a small model. */
 const interleavedMax = 400;
 
@@ -141,8 +173,27 @@ export function findInterference(
   return undefined;
 }
 
+/** The error for a step that has given two results. */
+export function dependsOn(
+  changed: readonly string[],
+  step: Pick<RetakenStep, 'owner' | 'from' | 'trigger'>,
+  when: string,
+): FaultlineError {
+  const { owner, from, trigger } = step;
+  const state = from && JSON.stringify(from.snapshot.value).replaceAll('"', '');
+  const onEvent = trigger === undefined ? '' : ` on event "${eventTypeOf(step)}"`;
+  const place = from === undefined ? 'while starting' : `in state "${state}"${onEvent}`;
+  const subject = trigger === undefined ? 'The function "stimuli"' : 'The chart';
+  const names = changed.map((name) => `"${name}"`).join(' or ');
+  return new FaultlineError(
+    'FL214',
+    `${subject} of ${owner}, ${place}, depends on ${names === '' ? 'a variable' : `the variable ${names}`} of a module: ${when} it gives a different result.`,
+    'keep the value in the context. If another process needs the value, send it in a message.',
+  );
+}
+
 /** The type of the event that the chart receives in a step. */
-export function eventTypeOf({ from, trigger }: RetakenStep): string {
+export function eventTypeOf({ from, trigger }: Pick<RetakenStep, 'from' | 'trigger'>): string {
   return trigger === undefined ? 'stimuli' : stepInput(from, trigger).event.type;
 }
 

@@ -1,68 +1,95 @@
 /**
- * Refuses a property that reads a key which can't exist. It would compare `undefined`, and so could pass whatever the
- * protocol does. A key that some chart can set only gets a doubt, because a property may say that it is never set.
+ * Refuses a property, a monitor or a function `stimuli` that reads a key which can't exist. It would compare `undefined`, and
+ * so could pass whatever the protocol does. A key that some chart can set only gets a doubt, because a property may say that
+ * it is never set.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { faultKinds } from '../../protocol/faults.ts';
-import { chartsEver, type Model } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
 import { nearest } from '../../protocol/nearest.ts';
-import { isPlainObject } from '../../protocol/records.ts';
-import { keyOf, parseFunction } from '../functions/function-source.ts';
+import {
+  dottedName,
+  keyOf,
+  parseFunction,
+  stringIn,
+  type ParsedFunction,
+} from '../functions/function-source.ts';
+import { helpersOf } from '../functions/helpers.ts';
 import { runFunctionsIn } from '../functions/outer-variables.ts';
 import type { AbsentName } from '../verdict/verdict.ts';
-import { callAgain } from './known-calls.ts';
-import type { KeyPath } from './recorder.ts';
-import { declaredParts, type Spelling } from './spelling.ts';
+import { isProbe, pathText } from './absent-keys.ts';
+import { isMarkedCopy, markingCopies, type KeyPath } from './recorder.ts';
+import { isMisspelling, type Spelling } from './spelling.ts';
+import {
+  canBeInContext,
+  canBeInEvent,
+  canBeInValue,
+  canBeType,
+  isCompared,
+  isWritten,
+} from './written-keys.ts';
+
+/** What a path of keys begins with: a context, an event, or else any other value. */
+export interface KeyPlace {
+  /** How an error says that all of them lack a key: `no context of client`. */
+  readonly holder: string;
+  /** The roles and monitors whose contexts are meant. */
+  readonly owners?: readonly string[];
+  /** The types and wildcards of the events that are meant. */
+  readonly types?: readonly string[];
+}
+
+/** A key that a function has read, and that no value in its place has had. */
+interface MissingKey extends KeyPlace {
+  /** The subject of an error: `The property mutex`. */
+  readonly reader: string;
+  readonly path: KeyPath;
+  /** The keys that exist in its place. */
+  readonly known: readonly string[];
+  readonly nearest: string | null;
+}
 
 /** @throws FaultlineError `FL310` if no chart writes the key, with any parameters or mutation. */
-export function requirePossible(
-  model: Model,
-  property: string,
-  { kind, name, of, nearest: meant, isMessage }: AbsentName,
-  spelling: Spelling,
-): void {
-  if (kind !== 'key') return;
-  const key = name.split('.').at(-1)!;
+export function requirePossible(model: Model, spelling: Spelling, missing: MissingKey): void {
+  const { reader, path, known, holder, owners, types, nearest: meant } = missing;
+  const key = path.at(-1)!;
   const isPossible =
-    key === name ? isWritten(model, key, isMessage ? undefined : of) : spelling.knowsName(key);
+    path.length === 1 && owners !== undefined
+      ? canBeInContext(model, key, owners)
+      : path.length === 1 && types !== undefined
+        ? canBeInEvent(model, key, types)
+        : canBeInValue(model, spelling, key, known);
   if (isPossible) return;
-  const owner = isMessage ? 'no such message' : `no context of ${of.join(' or ')}`;
-  const declare = isMessage
-    ? 'give the message that field, or leave it out of the property.'
-    : 'if only a helper sets that key, give it a value in the initial context.';
+  const declare =
+    owners === undefined
+      ? "add that field where the value is made, or don't read it."
+      : 'if the key is optional, give it a value in the initial context.';
+  const isNear = meant !== null && nearest(key, meant.split('.').slice(-1)) !== undefined;
+  const hint = isNear ? `write "${meant}"` : `read a key that exists, such as "${meant}"`;
   throw new FaultlineError(
     'FL310',
-    `The property ${property} reads "${name}", which ${owner} ever has.`,
-    meant === null ? declare : `write "${meant}". Or, ${declare}`,
+    `${reader} reads "${pathText(path)}", which ${holder} ever has.`,
+    meant === null ? declare : `${hint}. Or, ${declare}`,
   );
 }
 
 /**
- * Whether the declarations have an object with this key. An object with a `type` counts as a message, and no other does.
+ * Judges a type of message or observation that has never occurred. Several protocols may share a property or a monitor that
+ * names a type which only some of them have, so only a misspelling is refused.
  *
- * @param owners - The roles and monitors whose contexts are meant. Undefined for messages.
+ * @throws FaultlineError `FL310`.
  */
-function isWritten(model: Model, key: string, owners: readonly string[] | undefined): boolean {
-  const isMatch = (keys: readonly unknown[]) =>
-    keys.includes(key) && keys.includes('type') === (owners === undefined);
-  const seen = new Set<unknown>();
-  const hasMatch = (data: unknown): boolean => {
-    if (seen.has(data)) return false;
-    seen.add(data);
-    if (isPlainObject(data) && isMatch(Object.keys(data))) return true;
-    const nodes = typeof data === 'function' ? (parseFunction(data)?.nodes ?? []) : [];
-    return (
-      nodes.some(
-        (node) => node.type === 'ObjectExpression' && isMatch(node.properties.map(keyOf)),
-      ) || [...declaredParts(data)].some(hasMatch)
-    );
-  };
-  const charts: unknown[] = [];
-  callAgain(() => {
-    for (const role of owners ?? [undefined]) charts.push(...chartsEver(model.protocol, role));
-  });
-  const given = model.processes.map(({ inputs, stimuli }) => [inputs, stimuli]);
-  return hasMatch([charts, given, model.monitors.filter(({ id }) => owners?.includes(id))]);
+export function requirePossibleType(
+  model: Model,
+  reader: string,
+  { kind, name, nearest: meant }: Omit<AbsentName, 'of'>,
+): void {
+  if (meant === null || !isMisspelling(name, meant) || canBeType(model, name)) return;
+  throw new FaultlineError(
+    'FL310',
+    `${reader} asks for the ${kind} "${name}", which no chart has.`,
+    `write "${meant}".`,
+  );
 }
 
 /**
@@ -87,6 +114,57 @@ export function requireViewField(model: Model, property: string, path: KeyPath):
   );
 }
 
+/** A property, a monitor or a function `stimuli`. */
+interface Reader {
+  /** The subject of an error. */
+  readonly reader: string;
+  /** Holds its functions. */
+  readonly declaration: unknown;
+  /** Calls them on recorded data. It is needed only if they read a name that the data doesn't have. */
+  readonly call: () => void;
+}
+
+/**
+ * Finds the mistakes that a recorder can't see, because they aren't reads from the data itself: a comparison with a misspelled
+ * text, and an unknown member of a value that the code has made, as in `queue.filter(isOld).lenght` or `{ ...event }.trem`.
+ *
+ * @throws FaultlineError `FL310`.
+ */
+export function requireKnownNames(
+  model: Model,
+  spelling: Spelling,
+  { reader, declaration, call }: Reader,
+): void {
+  const functions = runFunctionsIn(declaration);
+  const own = functions.flatMap((code) => parseFunction(code) ?? []);
+  const all = [...own, ...helpersOf(functions).flatMap((code) => parseFunction(code) ?? [])];
+  const written = new Set(all.flatMap(keysWrittenBy));
+  const suspects = [...new Set(all.flatMap(membersReadBy))].filter(
+    (name) => !isBuiltIn(name) && !written.has(name) && !spelling.isInData(name),
+  );
+  for (const { name, holder, known } of missedMembers(suspects, call)) {
+    // A helper may serve other data too, and test for a field that this protocol doesn't use.
+    const isMistake =
+      own.flatMap(membersReadBy).includes(name) || known.some((one) => isMisspelling(name, one));
+    if (!isMistake || isWritten(model, name)) continue;
+    const meant = nearest(name, known);
+    throw new FaultlineError(
+      'FL310',
+      `${reader} reads "${name}" of ${holder}, which has no such member.`,
+      meant === undefined ? 'read a member that exists.' : `write "${meant}".`,
+    );
+  }
+  for (const text of own.flatMap(textsComparedBy)) {
+    const meant = spelling.meantInData(text);
+    if (meant === undefined || isMadeBy(all, text) || isWritten(model, text)) continue;
+    throw new FaultlineError(
+      'FL310',
+      `${reader} compares a value with "${text}", which occurs nowhere in the protocol.`,
+      `write "${meant.replaceAll('#', /\d+/.exec(text)?.[0] ?? '1')}".`,
+    );
+  }
+}
+
 /** The values that have no fields of the user's, and what a message calls them. */
 const builtIns = new Map<object, string>([
   [Array.prototype, 'a list'],
@@ -96,60 +174,90 @@ const builtIns = new Map<object, string>([
   [Map.prototype, 'a Map'],
 ]);
 
-/**
- * Calls a property, and watches whether it asks a built-in value for a member that occurs nowhere in the protocol, as in
- * `queue.filter(isOld).lenght`. Such a value may be made by the property, so only its prototype can notice the read.
- *
- * @throws FaultlineError `FL310`.
- */
-export function requireBuiltInMembers(
-  model: Model,
-  property: string,
-  spelling: Spelling,
-  call: () => void,
-): void {
-  const prototypes = [...builtIns.keys()];
-  const suspects = membersReadBy(model.properties[property]).filter(
-    (name) => !prototypes.some((one) => name in one) && !spelling.mentions(name),
-  );
-  const misses = new Map<string, object>();
-  for (const name of suspects) {
-    for (const prototype of prototypes) {
-      const get = () => void misses.set(name, prototype);
-      Reflect.defineProperty(prototype, name, { get, configurable: true });
-    }
-  }
-  try {
-    call();
-  } finally {
-    for (const name of suspects) for (const one of prototypes) Reflect.deleteProperty(one, name);
-  }
-  const [name, prototype] = [...misses].find(([one]) => !spelling.knowsName(one)) ?? [];
-  if (name === undefined) return;
-  const meant = nearest(name, Object.getOwnPropertyNames(prototype));
-  throw new FaultlineError(
-    'FL310',
-    `The property ${property} reads "${name}" of ${builtIns.get(prototype!)}, which has no such member.`,
-    meant === undefined ? 'read a member that exists.' : `write "${meant}".`,
-  );
+/** A member that a value has been asked for in vain. */
+interface MissedMember {
+  readonly name: string;
+  /** What an error calls the value. */
+  readonly holder: string;
+  readonly known: readonly string[];
 }
 
-/** The fields of views, which most properties read. Leaving them out spares the prototypes a change. */
+/** Watches which of some names a call reads from a built-in value, or from a copy of a record. Only a prototype can notice that. */
+function missedMembers(names: readonly string[], call: () => void): readonly MissedMember[] {
+  const misses = new Map<string, MissedMember>();
+  const watcher = (name: string, prototype: object): PropertyDescriptor => ({
+    configurable: true,
+    get(this: unknown) {
+      const holder = builtIns.get(prototype);
+      const owner = holder === undefined ? isMarkedCopy(this) && this : prototype;
+      if (owner === false || misses.has(name)) return;
+      const known = Object.getOwnPropertyNames(owner).filter((one) => !names.includes(one));
+      misses.set(name, { name, holder: holder ?? 'a copy of a record', known });
+    },
+    set(this: object, value: unknown) {
+      Reflect.set({ __proto__: null }, name, value, this);
+    },
+  });
+  // If all objects had a field of a property descriptor, `Object.defineProperty` would fail.
+  const prototypesFor = (name: string) =>
+    name in Object.getOwnPropertyDescriptor([], 'length')!
+      ? [...builtIns.keys()]
+      : [...builtIns.keys(), Object.prototype];
+  const watched = names.flatMap((name) => prototypesFor(name).map((one) => [one, name] as const));
+  for (const [one, name] of watched) Reflect.defineProperty(one, name, watcher(name, one));
+  try {
+    if (names.length > 0) markingCopies(call);
+  } finally {
+    for (const [one, name] of watched) Reflect.deleteProperty(one, name);
+  }
+  return [...misses.values()];
+}
+
+/** The fields of views. */
 const viewFields = new Set(
   'alive context done faults from id messages now parameters paused processes role to type'.split(
     ' ',
   ),
 );
 
-/** The names that some functions read from any value. A call of a missing method throws by itself. */
-function membersReadBy(declaration: unknown): readonly string[] {
-  const names = runFunctionsIn(declaration).flatMap((code) => {
-    const parsed = parseFunction(code);
-    return (parsed?.nodes ?? []).flatMap((node) => {
-      const parent = parsed!.parentOf(node);
-      const isCalled = parent?.type === 'CallExpression' && parent.callee === node;
-      return isCalled || parent?.type === 'ObjectExpression' ? [] : (keyOf(node) ?? []);
-    });
+/** Whether JavaScript or a view has this name. Leaving these out spares the prototypes a change. */
+function isBuiltIn(name: string): boolean {
+  const isMember = [...builtIns.keys()].some((one) => name in one);
+  return isMember || /^\d/.test(name) || viewFields.has(name) || isProbe(name);
+}
+
+/** The names that a function reads from its data. A call of a missing method throws by itself. */
+function membersReadBy(parsed: ParsedFunction): readonly string[] {
+  const outer = new Set(
+    parsed.variables.filter((one) => parsed.isFree(one)).map(({ name }) => name),
+  );
+  return parsed.nodes.flatMap((node) => {
+    const parent = parsed.parentOf(node);
+    const isCalled = parent?.type === 'CallExpression' && parent.callee === node;
+    const isOfConstant = outer.has(dottedName(node)?.split('.')[0] ?? '');
+    // A chart gets `{ context, event }`.
+    const isArgument = parent === parsed.parameters[0] && keyOf(node) === 'event';
+    const isRead = !isCalled && !isOfConstant && !isArgument && parent?.type !== 'ObjectExpression';
+    return isRead ? (keyOf(node) ?? []) : [];
   });
-  return [...new Set(names)].filter((name) => /^\D/.test(name) && !viewFields.has(name));
+}
+
+function keysWrittenBy({ nodes }: ParsedFunction): readonly (string | undefined)[] {
+  return nodes.flatMap((node) => {
+    if (node.type === 'AssignmentExpression') return keyOf(node.left);
+    return node.type === 'ObjectExpression' ? node.properties.map(keyOf) : [];
+  });
+}
+
+function textsComparedBy(parsed: ParsedFunction): readonly string[] {
+  return parsed.nodes.flatMap((node) => (isCompared(parsed, node) ? (stringIn(node) ?? []) : []));
+}
+
+/** Whether some functions use a text for more than comparisons, or as a key. Then it may be a result of their own. */
+function isMadeBy(functions: readonly ParsedFunction[], text: string): boolean {
+  return functions.some(
+    (parsed) =>
+      keysWrittenBy(parsed).includes(text) ||
+      parsed.nodes.some((node) => stringIn(node) === text && !isCompared(parsed, node)),
+  );
 }

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { checkSync, defineProtocol, monitor, observer, role, type Protocol } from '../../index.ts';
-import { wordedDoubts } from '../../report/worded.fixture.ts';
+import { checkSync, defineProtocol, monitor, observer, role } from '../../index.ts';
 
 type Untyped = Readonly<Record<string, number | undefined>>;
 
@@ -17,8 +16,6 @@ const counter = createMachine({
     },
   },
 });
-
-const said = (protocol: Protocol) => wordedDoubts(checkSync(protocol)).map(({ text }) => text);
 
 /** Reads a misspelled field for one of the 900 values. */
 const isTooLarge = (data: Untyped) => data.count === 898 && data.cuont! > 0;
@@ -38,13 +35,13 @@ it.each([
 ])('finds a missing field that %s reads in a single step', (_, chart) => {
   const roles = () => ({ counter: role(counter, { stimuli: ['add'] }) });
   const monitors = { small: monitor('it stays small', chart) };
-  expect(said(defineProtocol({ id: 'a', roles, monitors }))).toEqual([
-    'The monitor small reads the field "cuont", which no observation "added" has. The nearest name is "count".',
-  ]);
+  expect(() => checkSync(defineProtocol({ id: 'a', roles, monitors }))).toThrow(
+    '[FL310] The monitor small reads "cuont", which no observation "added" ever has.\n  Fix: write "count".',
+  );
 });
 
 it('finds a missing key that a function stimuli reads in a single state', () => {
   const stimuli = ({ context }: { context: Untyped }) => (isTooLarge(context) ? [] : ['add']);
   const roles = () => ({ counter: role(counter, { stimuli }) });
-  expect(said(defineProtocol({ id: 'a', roles }))[0]).toContain('reads the key "cuont"');
+  expect(() => checkSync(defineProtocol({ id: 'a', roles }))).toThrow(/FL310.*reads "cuont"/);
 });

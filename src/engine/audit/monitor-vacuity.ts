@@ -18,6 +18,12 @@ import {
   type AbsentKey,
   type KeyKinds,
 } from './absent-keys.ts';
+import {
+  requireKnownNames,
+  requirePossible,
+  requirePossibleType,
+  type KeyPlace,
+} from './impossible-keys.ts';
 import { callAgain, knownCalls, MissedKeys, repeaterOf, type RepeatStep } from './known-calls.ts';
 import { Spelling } from './spelling.ts';
 import { contextsIn, sentTypes } from './found-values.ts';
@@ -27,12 +33,13 @@ import { contextsIn, sentTypes } from './found-values.ts';
  * never exists, has a tag that means nothing, or records a history without answers.
  *
  * @param index - That of the monitor, in the tables of a complete search.
+ * @throws FaultlineError `FL310` for a name that can never exist.
  *
  * Cost: each distinct step of the monitor once more. There are far fewer of them than states.
  */
 export function absentForMonitor(stateSlots: StateSlots, index: number): readonly AbsentName[] {
   const monitor = stateSlots.monitors[index]!;
-  const { chart, id } = monitor.declaration;
+  const { chart, id, input } = monitor.declaration;
   const watched = {
     stateSlots,
     monitor,
@@ -40,8 +47,11 @@ export function absentForMonitor(stateSlots: StateSlots, index: number): readonl
     steps: [...knownCalls(monitor)] as MonitorStep[],
     descriptors: [...new Set(descriptorsOf(chart.root))],
     repeat: repeaterOf(monitor),
+    spelling: Spelling.of(stateSlots, input),
   };
-  const found = [...unheardTypes(watched), ...absentFields(watched), ...unreadTags(watched)];
+  const unheard = unheardTypes(watched);
+  for (const absent of unheard) requirePossibleType(stateSlots.model, `The monitor ${id}`, absent);
+  const found = [...unheard, ...absentFields(watched), ...unreadTags(watched)];
   // A misspelled name explains why there is no answer.
   const causes = found.filter(({ kind }) => kind !== 'answer');
   return (causes.length > 0 ? causes : found).map((absent) => ({ ...absent, of: [id] }));
@@ -61,6 +71,7 @@ interface Watched {
   /** The event types and wildcards that the monitor has transitions for. */
   readonly descriptors: readonly string[];
   readonly repeat: RepeatStep;
+  readonly spelling: Spelling;
 }
 
 type Absent = Omit<AbsentName, 'of'>;
@@ -111,13 +122,13 @@ function isAlarm({ monitor, repeat }: Watched, type: string): boolean {
 
 /** Takes each step again on recorded data. */
 function absentFields(watched: Watched): readonly Absent[] {
-  const { stateSlots, monitor, slot, steps, descriptors } = watched;
+  const { stateSlots, monitor, slot, steps, descriptors, spelling } = watched;
   // As in XState, the longest wildcard wins. It may read a field that only some of its types have.
   const wildcards = descriptors.toSorted((one, other) => other.length - one.length);
   const ruleFor = ({ type }: EventData) =>
     descriptors.includes(type) ? type : wildcards.find((name) => matchesType(name, type));
   const observations = groupedBy(monitor.observations, ruleFor);
-  const { chart, input } = monitor.declaration;
+  const { chart, id, input } = monitor.declaration;
   const ids = stateSlots.model.processes.map(({ id }) => id);
   const kinds = keyKindsIn(chart, () => [
     ids,
@@ -125,24 +136,39 @@ function absentFields(watched: Watched): readonly Absent[] {
     monitor.observations,
     [...contextsIn(stateSlots, slot)],
   ]);
-  const spelling = Spelling.of(stateSlots, input);
-  const reports: Report[] = [];
-  const ofRules = [...groupedBy(steps, ({ trigger }) => ruleFor(trigger.event))].flatMap(
-    ([rule, some]) => {
+  const rules = monitorRules.get(chart.config);
+  const repeatAll = () => {
+    const reports: Report[] = [];
+    const byRule = [...groupedBy(steps, ({ trigger }) => ruleFor(trigger.event))];
+    const misses = byRule.flatMap(([rule, some]) => {
       if (rule === undefined) return [];
       const copies = new MissedKeys();
       for (const step of some) repeatStep(watched, step, { rule, copies, reports });
-      return [...copies.paths].flatMap((missed) => {
-        const isOfEvent = missed[0] === 'event';
-        const values = () => (isOfEvent ? observations.get(rule)! : contextsIn(stateSlots, slot));
-        const absent = absentField(confirmAbsent(missed, values, { ...kinds, spelling }));
-        return absent.map((one) => (isOfEvent ? { ...one, observation: rule } : one));
-      });
-    },
-  );
-  const rules = monitorRules.get(chart.config);
+      return [...copies.paths].map((missed) => ({ rule, missed }));
+    });
+    return { reports, misses };
+  };
+  const { reports, misses } = repeatAll();
+  const ofRules = misses.flatMap(({ rule, missed }) => {
+    const isOfEvent = missed[0] === 'event';
+    const values = () => (isOfEvent ? observations.get(rule)! : contextsIn(stateSlots, slot));
+    const absent = confirmAbsent(missed, values, { ...kinds, spelling });
+    // One function may handle several types, and read a field that only some of them have.
+    const place = isOfEvent
+      ? { holder: `no observation "${rule}"`, types: descriptors }
+      : { holder: `no context of ${id}`, owners: [id] };
+    return absentField(watched, absent, place).map((one) =>
+      isOfEvent ? { ...one, observation: rule } : one,
+    );
+  });
+  const code = rules === undefined ? chart : rules.rules;
+  requireKnownNames(stateSlots.model, spelling, {
+    reader: `The monitor ${id}`,
+    declaration: code,
+    call: repeatAll,
+  });
   if (rules?.kind !== 'history') return ofRules;
-  return [...ofRules, ...absentInHistory(rules, reports, kinds)];
+  return [...ofRules, ...absentInHistory(watched, rules, reports, kinds)];
 }
 
 type Report = Told<unknown, unknown>;
@@ -169,9 +195,10 @@ function repeatStep(
 
 /** Without answers, every history is linearizable. With some, the sequential object may read a field that never exists. */
 function absentInHistory(
+  watched: Watched,
   { object, table }: HistoryRules,
   reports: readonly Report[],
-  { isField, isValue }: KeyKinds,
+  given: KeyKinds,
 ): readonly Absent[] {
   if (!reports.some((report) => 'answer' in report))
     return [{ kind: 'answer', name: 'answer', nearest: null }];
@@ -183,22 +210,34 @@ function absentInHistory(
     callAgain(() => object.invoke(state, call));
   }
   const own = keyKindsIn(object, () => invocations);
-  const kinds = { isField, isValue: (name: string) => isValue(name) || own.isValue(name) };
+  const kinds = { ...given, isValue: (name: string) => given.isValue(name) || own.isValue(name) };
   return [...copies.paths].flatMap((missed) => {
     const argument = missed[0] as 'state' | 'call';
     const values = () => invocations.map((one) => one[argument]);
     const absent = confirmAbsent(missed, values, kinds);
     // A sequential object often serves a whole API, and a model uses only some options of its requests.
     const isOption = argument === 'call' && missed.length > 2 && absent?.similar === undefined;
-    return isOption ? [] : absentField(absent).map((one) => ({ ...one, argument }));
+    if (isOption) return [];
+    const judged = absent && { ...absent, mayBeOptional: absent.similar === undefined };
+    const place = { holder: `no ${argument} of "invoke"` };
+    return absentField(watched, judged, place).map((one) => ({ ...one, argument }));
   });
 }
 
-function absentField(absent: AbsentKey | undefined): readonly Absent[] {
+/** @throws FaultlineError `FL310` if the field can never exist. */
+function absentField(
+  { stateSlots, monitor, spelling }: Watched,
+  absent: AbsentKey | undefined,
+  place: KeyPlace,
+): readonly Absent[] {
   if (absent === undefined) return [];
-  const { name, known, similar } = absent;
+  const { name, known, similar, path, beside, mayBeOptional } = absent;
   const others = known.filter((key) => key !== 'type');
-  return [{ kind: 'field', name, nearest: similar ?? closestName(name, others) ?? null }];
+  const nearest = similar ?? closestName(name, others) ?? null;
+  const reader = `The monitor ${monitor.declaration.id}`;
+  if (!mayBeOptional)
+    requirePossible(stateSlots.model, spelling, { ...place, reader, path, known: beside, nearest });
+  return [{ kind: 'field', name, nearest }];
 }
 
 /** The tags that look like `violation` or `hot`. Of a monitor without `violation`, all tags that no property reads. */

@@ -8,6 +8,7 @@ import {
   observer,
   role,
   type CheckOptions,
+  type Protocol,
 } from '../../index.ts';
 import { propertiesFor, type Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
@@ -68,8 +69,21 @@ function missingIn(asked: Property, options?: CheckOptions) {
     },
     properties: { asked },
   });
-  const [{ missing = [] } = {}] = checkSync(protocol, options).properties;
-  return missing.map(({ name, nearest }) => `${name} for ${nearest}`);
+  return refusedIn(protocol, options);
+}
+
+/** The key that a check refuses, with the one that it suggests. A key that is only doubted fails the test. */
+function refusedIn(protocol: Protocol, options?: CheckOptions): readonly string[] {
+  let result;
+  try {
+    result = checkSync(protocol, options);
+  } catch (error) {
+    const found = /\[FL310\].* reads "(.*?)".*\n.*?"(.*?)"/.exec(String(error));
+    if (found === null) throw error;
+    return [`${found[1]} for ${found[2]}`];
+  }
+  expect(result.properties[0]!.missing).toBeUndefined();
+  return [];
 }
 
 const reading = (read: (context: Loose, view: View) => unknown) =>
@@ -166,10 +180,8 @@ describe('A misspelled key inside a value of a context', () => {
       return Number(row!.count) < 2000 || row!.cuont === undefined;
     });
     const roles = () => ({ counter: role(counter, { stimuli: ['up'] }) });
-    const { properties } = checkSync(defineProtocol({ id: 'long', roles, properties: { asked } }));
-    expect(properties[0]!.missing).toEqual([
-      { kind: 'key', name: 'row.cuont', of: ['counter'], nearest: 'row.count' },
-    ]);
+    const protocol = defineProtocol({ id: 'long', roles, properties: { asked } });
+    expect(refusedIn(protocol)).toEqual(['row.cuont for row.count']);
   });
 });
 

@@ -5,10 +5,11 @@ import { closestName } from '../../protocol/nearest.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import { isProbe, keyKindsIn, keysBeside, pathText } from './absent-keys.ts';
-import { requireViewField } from './impossible-keys.ts';
+import { requirePossible, requireViewField } from './impossible-keys.ts';
 import { callAgain } from './known-calls.ts';
 import { Recorder, type KeyPath, type RecordedRead } from './recorder.ts';
 import { Spelling, unnumbered } from './spelling.ts';
+import { canBeInValue } from './written-keys.ts';
 
 /** A key that a property has asked for, and that no context has had so far. */
 interface Wanted {
@@ -32,19 +33,21 @@ const wantedMax = 20;
  * contexts. It needs no tables, so it also serves runs of programs.
  *
  * A key that is read from the context itself is always reported. A key inside a value, and one that is only tested with
- * `in`, is reported only if it looks misspelled (see {@link Spelling}), or if it is an unknown field of a record whose keys
- * never change.
+ * `in`, is reported only if it looks misspelled (see {@link Spelling}), or if the property spells it out, and no
+ * chart can put it into a record that is never empty.
  */
 export class PropertyKeys {
   readonly #model: Model;
   readonly #property: string;
   readonly #spelling: Spelling;
+  readonly #isField: (name: string) => boolean;
   readonly #wanted = new Map<string, Wanted>();
 
   constructor(model: Model, property: string, spelling = new Spelling(model)) {
     this.#model = model;
     this.#property = property;
     this.#spelling = spelling;
+    this.#isField = keyKindsIn(model.properties[property], () => []).isField;
   }
 
   /**
@@ -87,7 +90,8 @@ export class PropertyKeys {
     const name = path.at(-1)!;
     // A context can be a record with an entry for some of the processes.
     if (this.#model.processes.some(({ id }) => id === name)) return;
-    if (!isRequired && !isCount(name) && !this.#spelling.isSuspect(name)) return;
+    const isNamed = isRequired || isCount(name) || this.#isField(name);
+    if (!isNamed && !this.#spelling.isSuspect(name)) return;
     // One key stands for all that differ in their numbers.
     const text = isRequired ? pathText(path) : unnumbered(pathText(path));
     if (!isRequired && !this.#wanted.has(text) && this.#wanted.size >= wantedMax) return;
@@ -134,15 +138,32 @@ export class PropertyKeys {
     return [...found.values()];
   }
 
-  /** Whether the property spells out a field that the protocol never names, in a record with fixed keys such as a row. */
-  #isUnknownField({ path, known, fewest }: Wanted): boolean {
-    const name = path.at(-1)!;
-    const isFixed = fewest > 0 && fewest === known.size;
-    return isFixed && !isCount(name) && this.#isField(name) && !this.#spelling.knowsName(name);
+  /**
+   * Refuses the missing keys that no chart can set.
+   *
+   * @param isMessage - Tells the name of a list of messages from that of a role or a monitor.
+   * @throws FaultlineError `FL310`.
+   */
+  requirePossible(isMessage: (owner: string) => boolean): void {
+    for (const { name, of, nearest } of this.list()) {
+      const { path, known } = this.#wanted.get(name) ?? this.#wanted.get(unnumbered(name))!;
+      requirePossible(this.#model, this.#spelling, {
+        reader: `The property ${this.#property}`,
+        path,
+        known: [...known],
+        nearest,
+        ...(isMessage(of[0]!)
+          ? { holder: 'no such message', types: ['*'] }
+          : { holder: `no context of ${of.join(' or ')}`, owners: of }),
+      });
+    }
   }
 
-  #isField(name: string): boolean {
-    return keyKindsIn(this.#model.properties[this.#property], () => []).isField(name);
+  /** Whether the property spells out a field that no chart can give to a record. A record that can be empty is a table. */
+  #isUnknownField({ path, known, fewest }: Wanted): boolean {
+    const name = path.at(-1)!;
+    if (fewest === 0 || known.size === 0 || isCount(name) || !this.#isField(name)) return false;
+    return !canBeInValue(this.#model, this.#spelling, name, [...known]);
   }
 
   #meant(name: string, known: readonly string[]): string | undefined {

@@ -155,6 +155,25 @@ export class Recorder {
   }
 }
 
+/** Spreading an object copies its symbols, so this one tells the copies of a record from all other objects. */
+const copyMark = Symbol('copy');
+let areCopiesMarked = false;
+
+/** During a call, marks each copy of a watched record, such as `{ ...event }`. */
+export function markingCopies(call: () => void): void {
+  areCopiesMarked = true;
+  try {
+    call();
+  } finally {
+    areCopiesMarked = false;
+  }
+}
+
+/** Whether a value was made from a watched record during {@link markingCopies}. */
+export function isMarkedCopy(value: unknown): value is object {
+  return isObject(value) && Object.hasOwn(value, copyMark);
+}
+
 /** Consecutive states share most of their data, so a place keeps this many recent wrappers. */
 const wrappersMax = 200;
 
@@ -209,10 +228,12 @@ class Forwarding implements ProxyHandler<object> {
 
   ownKeys(): (string | symbol)[] {
     this.#traps.list?.(this.#original);
-    return Reflect.ownKeys(this.#original);
+    const keys = Reflect.ownKeys(this.#original);
+    return areCopiesMarked && !keys.includes(copyMark) ? [...keys, copyMark] : keys;
   }
 
   getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined {
+    if (key === copyMark) return { configurable: true, enumerable: true };
     const field = this.has(target, key) && Reflect.getOwnPropertyDescriptor(this.#original, key);
     return field ? { ...field, configurable: true } : undefined;
   }

@@ -22,17 +22,23 @@ export class Spelling {
   /** The whole names in the data and the code, such as `user_id`, without their numbers. */
   readonly #names = new Set<string>();
   readonly #suspects = new Map<string, boolean>();
+  readonly #data: () => unknown;
+  #dataNames: ReadonlySet<string> | undefined;
   #knowsAllCharts = false;
   /** What hasn't been searched for words yet, the cheapest first. */
   readonly #sources: (() => unknown)[];
 
-  /** @param data - Returns the data and the code whose words are right, besides the model's declarations. */
-  constructor(model: Model, data: () => unknown = () => []) {
+  /**
+   * @param data - Returns the data whose words are right, besides the model's declarations.
+   * @param code - More declarations whose words are right.
+   */
+  constructor(model: Model, data: () => unknown = () => [], code?: unknown) {
     const { processes, parameters, protocol } = model;
     this.#model = model;
+    this.#data = () => [data(), parameters, processes.map(({ id, role }) => [id, role])];
     this.#sources = [
       () => processes.map(({ id, inputs, stimuli, actors }) => [id, inputs, stimuli, actors]),
-      data,
+      () => [data(), code],
       () => [parameters, protocol.parameters, processes.map(({ chart }) => chart)],
     ];
   }
@@ -40,13 +46,13 @@ export class Spelling {
   /** For the tables of a search or a walk, which have numbered each text in any state. */
   static of({ model, processes, monitors, messageTable }: StateSlots, code?: unknown): Spelling {
     const tables = new Set([...processes, ...monitors].map(({ states }) => states.values));
-    return new Spelling(model, () => [
+    const data = () => [
       [...tables].map(({ tuples }) => tuples.texts),
       messageTable.data,
       processes.map(({ stimuli }) => stimuli.map(({ event }) => event)),
       monitors.map(({ observations }) => observations),
-      code,
-    ]);
+    ];
+    return new Spelling(model, data, code);
   }
 
   /** Accepts the words in more data. */
@@ -58,21 +64,37 @@ export class Spelling {
     }
   }
 
+  /** Whether a name is a key or a text in the data, which is the quickest to tell. */
+  isInData(name: string): boolean {
+    this.#dataNames ??= new Set([...textsIn(this.#data())].map(unnumbered));
+    return this.#dataNames.has(unnumbered(name));
+  }
+
+  /** The text in the data that a name is a misspelling of, if any. */
+  meantInData(name: string): string | undefined {
+    if (this.isInData(name) || wordsOf(name).length === 0) return undefined;
+    return [...this.#dataNames!].find((one) => isMisspelling(name, one));
+  }
+
   /** Whether a name occurs anywhere, with any parameters or mutation. */
   knowsName(name: string): boolean {
-    if (!this.mentions(name)) this.#learnAllCharts();
-    return this.mentions(name);
+    if (!this.#mentions(name)) this.#learnAllCharts();
+    return this.#mentions(name);
   }
 
   /** Whether a key may be a mistake. Ask this first: it saves a look at all contexts. */
   isSuspect(key: string): boolean {
     if (!/\p{L}/u.test(key)) return false;
     const hasOtherStyle = () => [...this.#names].some((name) => isOtherStyle(key, name));
-    return getOrMake(this.#suspects, unnumbered(key), () => !this.mentions(key) || hasOtherStyle());
+    return getOrMake(
+      this.#suspects,
+      unnumbered(key),
+      () => !this.#mentions(key) || hasOtherStyle(),
+    );
   }
 
   /** Whether a name occurs in this model. That is much quicker to tell than {@link knowsName}. */
-  mentions(name: string): boolean {
+  #mentions(name: string): boolean {
     for (const source of this.#sources.splice(0)) this.learn(source());
     return this.#names.has(unnumbered(name));
   }
@@ -109,6 +131,11 @@ export class Spelling {
     this.#learnAllCharts();
     return closestName(key, similar());
   }
+}
+
+/** Whether a name is a typing mistake for another. Another first letter makes another word: `get` and `set`, `nack` and `ack`. */
+export function isMisspelling(name: string, meant: string): boolean {
+  return isOtherStyle(name, meant) || (name[0] === meant[0] && isSlip(name, meant));
 }
 
 /** Whether each word of a key occurs in the code or the data of some declarations, such as charts. */
@@ -172,7 +199,7 @@ function textsIn(data: unknown, texts = new Set<string>(), seen = new Set<unknow
 }
 
 /** What a piece of a declaration consists of. A function consists of its text, and of the data that it carries. */
-export function declaredParts(data: unknown): Iterable<unknown> {
+function declaredParts(data: unknown): Iterable<unknown> {
   if (typeof data === 'function')
     return [sourceText(data), expressionsOf(data), Object.values(data)];
   if (!isObject(data)) return [];

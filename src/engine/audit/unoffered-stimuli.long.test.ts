@@ -5,9 +5,10 @@ import { wordedDoubts } from '../../report/worded.fixture.ts';
 import { expectHolds } from '../../testing/expect-holds.ts';
 
 const shop = createMachine({
-  context: (): { stock: number; isClosed?: boolean } => ({ stock: 2 }),
+  context: (): { stock: number; isClosed?: boolean; stocks?: number } => ({ stock: 2 }),
   on: {
     buy: { actions: assign({ stock: ({ context }) => context.stock - 1 }) },
+    count: { guard: () => false, actions: assign({ stocks: 1 }) },
     close: { actions: assign({ isClosed: true }) },
   },
 });
@@ -28,29 +29,24 @@ const said = (protocol: ReturnType<typeof shopWith>) =>
   wordedDoubts(checkSync(protocol), ['vacuous']).map(({ text }) => text);
 
 const subject = 'The function "stimuli" of role "shop"';
-const misspelled = shopWith(({ context }) => (context.stok! > 0 ? ['buy'] : []));
-const cause = `${subject} never offered an event. It reads the key "stok", which the context never has (did you mean "stock"?).`;
+const unset = shopWith(({ context }) => (context.stocks! > 0 ? ['buy'] : []));
+const cause = `${subject} never offered an event. It reads the key "stocks", which the context never has (did you mean "stock"?).`;
 
 describe('A function stimuli', () => {
-  it('is named with the misspelled key, and the verdict stays', () => {
-    const result = checkSync(misspelled);
+  it('is named with a key that is never set, and the verdict stays', () => {
+    const result = checkSync(unset);
     expect([result.verdict, result.distinctStates]).toEqual(['holds', 1]);
-    expect(said(misspelled)).toContain(cause);
+    expect(said(unset)).toContain(cause);
   });
 
   it('makes expectHolds warn', () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
     onTestFinished(() => warn.mockRestore());
-    expectHolds(misspelled);
+    expectHolds(unset);
     expect(warn.mock.calls.join().replaceAll('\n', ' ')).toContain(cause);
   });
 
   it.each<[string, Parameters<typeof shopWith>[0], string]>([
-    [
-      'reads what its argument lacks',
-      ({ state }) => (state === 'open' ? ['buy'] : []),
-      'never offered an event. It reads "state" from its argument, which has only id, index, context, matches and hasTag.',
-    ],
     [
       'waits for a value that never comes',
       ({ context }) => (context.stock! > 2 ? ['buy'] : []),
@@ -58,11 +54,25 @@ describe('A function stimuli', () => {
     ],
     [
       'offers only some of its events',
-      ({ context }) => (context.left! > 0 ? ['buy'] : ['close']),
-      'reads the key "left", which the context never has, so it may offer too few events.',
+      ({ context }) => (context.stocks! > 0 ? ['buy'] : ['close']),
+      'reads the key "stocks", which the context never has (did you mean "stock"?), so it may offer too few events.',
     ],
   ])('is named if it %s', (_, stimuli, text) => {
     expect(said(shopWith(stimuli))).toContain(`${subject} ${text}`);
+  });
+
+  it.each<[string, Parameters<typeof shopWith>[0]]>([
+    [
+      '"stok", which no context of shop ever has.\n  Fix: write "stock".',
+      ({ context }) => (context.stok! > 0 ? ['buy'] : []),
+    ],
+    [
+      '"left", which no context of shop',
+      ({ context }) => (context.left! > 0 ? ['buy'] : ['close']),
+    ],
+    ['"state" of its argument', ({ state }) => (state === 'open' ? ['buy'] : [])],
+  ])('is refused if it reads %s', (text, stimuli) => {
+    expect(() => checkSync(shopWith(stimuli))).toThrow(`[FL310] ${subject} reads ${text}`);
   });
 
   it('is not named if a parameter switches it off, or if its key appears later', () => {

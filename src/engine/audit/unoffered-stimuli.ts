@@ -1,5 +1,6 @@
+import { FaultlineError } from '../../base/errors.ts';
 import { neighborsOf, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
-import { nearest } from '../../protocol/nearest.ts';
+import { didYouMean, nearest } from '../../protocol/nearest.ts';
 import { withClocksReplaced } from '../../protocol/without-clock.ts';
 import { mixBits } from '../../base/random.ts';
 import { withContext } from '../xstate.ts';
@@ -9,6 +10,7 @@ import type { ProcessTable } from '../system/process-table.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import { confirmAbsent, isProbe, keyKindsIn } from './absent-keys.ts';
 import { contextOfState, contextsIn } from './found-values.ts';
+import { requireKnownNames, requirePossible } from './impossible-keys.ts';
 import { callAgain, MissedKeys } from './known-calls.ts';
 import { Spelling } from './spelling.ts';
 
@@ -36,28 +38,33 @@ interface MissingKey {
  * Finds the functions `stimuli` that never offered an event, and those that read a key that never exists. Without types, a
  * misspelled key is just undefined, and a search skips the choices that depend on it.
  *
+ * @param refuses - Whether to throw FaultlineError `FL310` for a key that can never exist.
+ *
  * Cost: one more call of the function in each local state, or in a sample of them: see {@link statesToRead}.
  */
-export function findUnofferedStimuli(stateSlots: StateSlots): readonly UnofferedStimuli[] {
+export function findUnofferedStimuli(
+  stateSlots: StateSlots,
+  refuses = false,
+): readonly UnofferedStimuli[] {
   // Both the audit and the coverage ask.
   const counts = stateSlots.processes
     .map(({ localCount, stimuli }) => `${localCount} ${stimuli.length}`)
     .join();
-  if (lastFound.get(stateSlots)?.counts !== counts)
-    lastFound.set(stateSlots, { counts, found: findNow(stateSlots) });
+  if (refuses || lastFound.get(stateSlots)?.counts !== counts)
+    lastFound.set(stateSlots, { counts, found: findNow(stateSlots, refuses) });
   return lastFound.get(stateSlots)!.found;
 }
 
 const lastFound = new WeakMap<StateSlots, { counts: string; found: readonly UnofferedStimuli[] }>();
 
-function findNow(stateSlots: StateSlots): readonly UnofferedStimuli[] {
+function findNow(stateSlots: StateSlots, refuses: boolean): readonly UnofferedStimuli[] {
   const { model } = stateSlots;
   const roles = Object.entries(model.protocol.rolesFor(model.parameters));
   return roles.flatMap(([role, { chooseStimuli }]) => {
     const processes = stateSlots.processes.filter(({ declaration }) => declaration.role === role);
     if (chooseStimuli === undefined || processes.length === 0) return [];
     const hasOffered = processes.some(({ stimuli }) => stimuli.length > 0);
-    const missing = findMissingKeys(stateSlots, processes, chooseStimuli);
+    const missing = findMissingKeys(stateSlots, processes, chooseStimuli, refuses);
     const readsState = processes.some(({ declaration }) => declaration.chooseStimuli !== undefined);
     const isFine =
       missing.length === 0 && (hasOffered || (!readsState && isTurnedOff(model, role)));
@@ -78,6 +85,7 @@ function findMissingKeys(
   stateSlots: StateSlots,
   processes: readonly ProcessTable[],
   choose: NonNullable<ProcessDeclaration['chooseStimuli']>,
+  refuses: boolean,
 ): readonly MissingKey[] {
   const copies = new MissedKeys();
   const chooseStimuli: typeof choose = (argument) => choose(copies.read({ argument }).argument);
@@ -91,7 +99,8 @@ function findMissingKeys(
       callAgain(() => callStimuli(watched, withContext(places, context)));
     }
   };
-  withClocksReplaced(() => processes.forEach(callInAll));
+  const callAll = () => withClocksReplaced(() => processes.forEach(callInAll));
+  callAll();
   function* contexts() {
     for (const process of processes)
       yield* contextsIn(stateSlots, stateSlots.processes.indexOf(process));
@@ -101,15 +110,37 @@ function findMissingKeys(
     [...contexts()],
   ]);
   const spelling = Spelling.of(stateSlots);
-  return [...copies.paths].flatMap(([, ...missed]): readonly MissingKey[] => {
+  const { role } = processes[0]!.declaration;
+  const reader = `The function "stimuli" of role "${role}"`;
+  const missing = [...copies.paths].flatMap(([, ...missed]): readonly MissingKey[] => {
     const name = missed.at(-1)!;
     if (isProbe(name)) return [];
+    if (missed.length === 1 && refuses) {
+      throw new FaultlineError(
+        'FL310',
+        `${reader} reads "${name}" of its argument, which has no such field.`,
+        didYouMean(name, argumentKeys, `read one of ${argumentKeys.join(', ')}.`),
+      );
+    }
     if (missed.length === 1)
       return [{ of: 'argument', name, nearest: nearest(name, argumentKeys) ?? null }];
     const absent = confirmAbsent(missed, contexts, { ...kinds, spelling });
     if (absent === undefined) return [];
-    return [{ of: 'context', name: absent.name, nearest: absent.similar ?? null }];
+    const { path, beside: known, similar = null } = absent;
+    const place = { holder: `no context of ${role}`, owners: [role] };
+    if (refuses && !absent.mayBeOptional)
+      requirePossible(stateSlots.model, spelling, {
+        ...place,
+        reader,
+        path,
+        known,
+        nearest: similar,
+      });
+    return [{ of: 'context', name: absent.name, nearest: similar }];
   });
+  if (refuses)
+    requireKnownNames(stateSlots.model, spelling, { reader, declaration: choose, call: callAll });
+  return missing;
 }
 
 /** A process with at most this many local states is read in all of them. */

@@ -22,7 +22,9 @@ const voter = createMachine({
       },
     },
     voted: {},
-    broken: {},
+    broken: {
+      entry: [assign({ epochs: 2 } as object), emit({ type: 'withdrawal', to: 'bank' })],
+    },
   },
 });
 
@@ -47,27 +49,27 @@ function said(asked: Property, options?: CheckOptions) {
 }
 
 const always = (holds: (view: View) => boolean) => invariant('it holds', holds);
-const sameTerm = always((view) => dataOf(view, 'voter1').epohc === dataOf(view, 'voter2').epohc);
+const sameTerm = always((view) => dataOf(view, 'voter1').epochs === dataOf(view, 'voter2').epochs);
 const undecided = always((view) =>
   view.all('voter').every(({ id }) => dataOf(view, id).decided === null),
 );
 
 describe('A property that asks for what never occurs', () => {
   const noKey =
-    'The property asked asks for the key "epohc", which no context of voter ever has. The nearest name is "epoch".';
+    'The property asked asks for the key "epochs", which no context of voter ever has. The nearest name is "epoch".';
 
   it.each<[string, Property]>([
     ['an invariant', sameTerm],
     [
       'one that also reads what changes',
-      always((view) => dataOf(view, 'voter1').epoch !== dataOf(view, 'voter2').epohc),
+      always((view) => dataOf(view, 'voter1').epoch !== dataOf(view, 'voter2').epochs),
     ],
     [
       'a step invariant',
-      stepInvariant('it stays', (_: View, after: View) => !dataOf(after, 'voter1').epohc),
+      stepInvariant('it stays', (_: View, after: View) => !dataOf(after, 'voter1').epochs),
     ],
-    ['a liveness property', eventually('it comes', (view: View) => !dataOf(view, 'voter1').epohc)],
-    ['a goal', reachable('it can come', (view: View) => dataOf(view, 'voter1').epohc === 1)],
+    ['a liveness property', eventually('it comes', (view: View) => !dataOf(view, 'voter1').epochs)],
+    ['a goal', reachable('it can come', (view: View) => dataOf(view, 'voter1').epochs === 1)],
   ])('is told the key and the nearest one: %s', (_name, asked) => {
     expect(said(asked)).toEqual([noKey]);
   });
@@ -76,10 +78,18 @@ describe('A property that asks for what never occurs', () => {
     expect(said(sameTerm, { symmetry: true })).toEqual([noKey]);
   });
 
-  it('is told a key that only another role has', () => {
-    expect(said(always((view) => dataOf(view, 'bank').epoch !== 1))).toEqual([
-      'The property asked asks for the key "epoch", which no context of bank ever has. The nearest name is "late".',
-    ]);
+  it.each<[string, Property, CheckOptions?]>([
+    [
+      'reads "epohc", which no context of voter',
+      always((view) => !dataOf(view, 'voter1').epohc),
+      { symmetry: true },
+    ],
+    ['reads "epohc"', eventually('it comes', (view: View) => !dataOf(view, 'voter1').epohc)],
+    ['reads "epohc"', reachable('it can come', (view: View) => dataOf(view, 'voter1').epohc === 1)],
+    ['reads "epoch", which no context of bank', always((view) => dataOf(view, 'bank').epoch !== 1)],
+    ['asks for the message "withdarw"', always((view) => view.inFlight('withdarw').length === 0)],
+  ])('is refused if no chart has the name, and it %s', (text, asked, options) => {
+    expect(() => checked(asked, options)).toThrow(`[FL310] The property asked ${text}`);
   });
 
   it('is told the type of message and the nearest one', () => {
@@ -98,7 +108,7 @@ describe('A property that asks for what never occurs', () => {
   it('has the names in its JSON', () => {
     const [json] = checkJson(checked(sameTerm), { seconds: 0, spec: '' }).properties;
     expect(json?.missing).toEqual([
-      { kind: 'key', name: 'epohc', of: ['voter'], nearest: 'epoch' },
+      { kind: 'key', name: 'epochs', of: ['voter'], nearest: 'epoch' },
     ]);
   });
 });

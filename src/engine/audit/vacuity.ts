@@ -8,7 +8,7 @@ import { jsonData } from '../../protocol/plain-data.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { isProbe } from './absent-keys.ts';
 import type { ChartTable } from './known-calls.ts';
-import { requireBuiltInMembers, requirePossible } from './impossible-keys.ts';
+import { requireKnownNames, requirePossibleType } from './impossible-keys.ts';
 import { PropertyKeys } from './property-keys.ts';
 import { spellsOut, Spelling } from './spelling.ts';
 import { contextsIn, sentTypes } from './found-values.ts';
@@ -42,13 +42,14 @@ export function withVacuity(
     const questions = questionsOf(stateSlots, property.name);
     const isInvariant = hasTrait(property, 'isAssertion');
     const isConstant = extent === 'all' && isInvariant && haveOneAnswer(stateSlots, questions);
+    const types = missingTypes(stateSlots, questions, isConstant);
+    for (const absent of types)
+      requirePossibleType(stateSlots.model, `The property ${property.name}`, absent);
     const missing = [
       ...missingKeys(stateSlots, property.name, spelling),
-      ...missingTypes(stateSlots, questions, isConstant),
+      ...types,
       ...absentInMonitors(questions),
     ].filter((absent) => extent === 'all' || !mayComeLater(stateSlots, absent));
-    for (const absent of missing)
-      requirePossible(stateSlots.model, property.name, absent, spelling);
     if (missing.length > 0) return { ...property, missing };
     const constants = isConstant ? constantsOf(stateSlots, questions) : [];
     return constants.length > 0 ? { ...property, constants } : property;
@@ -102,12 +103,19 @@ function missingKeys(
       }
     }
   };
-  requireBuiltInMembers(stateSlots.model, property, spelling, callAll);
+  callAll();
   for (const [name, list] of messages) keys.see(name, () => list);
   for (let slot = 0; slot < stateSlots.tables.slotCount; slot += 1) {
     const table = stateSlots.chartAt(slot);
     if (table !== undefined) keys.see(table.owner, () => contextsIn(stateSlots, slot));
   }
+  keys.requirePossible((owner) => messages.has(owner));
+  const { model } = stateSlots;
+  requireKnownNames(model, spelling, {
+    reader: `The property ${property}`,
+    declaration: model.properties[property],
+    call: callAll,
+  });
   return keys.list().map((one) => (messages.has(one.of[0]!) ? { ...one, isMessage: true } : one));
 }
 

@@ -116,7 +116,7 @@ const mapWriters = ['getOrInsert', 'getOrInsertComputed'];
 const collectionWriters = ['add', 'set', 'delete', 'clear'];
 
 /** The expression that changes a variable or a part of it at this place. */
-function writeTo(parsed: ParsedFunction, place: SyntaxNode): SyntaxNode | undefined {
+export function writeTo(parsed: ParsedFunction, place: SyntaxNode): SyntaxNode | undefined {
   const parent = parsed.parentOf(place)!;
   switch (parent.type) {
     case 'MemberExpression':

@@ -13,9 +13,9 @@ import {
   onCalls,
   privateFields,
   scriptsOfFunctions,
-  variablesAround,
 } from './function-internals.ts';
-import { isNative, keyOf, mayContain, parseFunction, type SyntaxNode } from './function-source.ts';
+import { isNative, mayContain, type SyntaxNode } from './function-source.ts';
+import { memberOf, outerValuesOf } from './helpers.ts';
 import { declaredCode, runFunctionsIn } from './outer-variables.ts';
 
 /** The most functions that are inspected. Each takes a session of the inspector, and a package can have thousands. */
@@ -23,7 +23,7 @@ const functionsMax = 2000;
 /** If code uses an object as a whole, this many of its levels and fields are searched for functions. */
 const looked = { levels: 3, fields: 50 };
 /** The code of Node and of XState reads no clock for a step. */
-const trustedScripts = /^node:|[\\/]node_modules[\\/]xstate[\\/]/;
+export const trustedScripts = /^node:|[\\/]node_modules[\\/]xstate[\\/]/;
 
 /** The built-in `Date` and `Date.now` that the functions of a model can get at through their helpers. They may never call them. */
 export function savedClocksOf(model: Model): readonly object[] {
@@ -79,46 +79,15 @@ function nameOf(code: object): string {
 const functionsUsedBy = memoize((code: object): readonly object[] => {
   const isBound = nameOf(code).startsWith('bound ') && isNative(code);
   if (isBound) return boundParts(code).flatMap((one) => functionsIn(one, looked.levels));
-  const parsed = parseFunction(code);
-  const free = parsed?.variables.filter((one) => parsed.isFree(one)) ?? [];
-  const around =
-    free.length === 0 ? [] : variablesAround(code, [...new Set(free.map(({ name }) => name))]);
-  return free.flatMap((variable) => {
-    // Of `tools.clock.read`, only the last member is used, and its owner if that member is a method.
-    let owner: unknown;
-    let value: unknown = around.find(({ name }) => name === variable.name)?.value;
-    let use = parsed!.parentOf(variable);
-    for (let inner: object = variable; use?.type === 'MemberExpression' && use.object === inner;) {
-      const key = keyOf(use);
-      const member = key === undefined ? undefined : memberOf(value, key);
-      if (member === undefined) break;
-      [owner, value, inner, use] = [value, member, use, parsed!.parentOf(use)];
-    }
-    return [value, mayUseOwner(value) && owner].flatMap((one) => functionsIn(one, looked.levels));
-  });
+  return outerValuesOf(code)
+    .flatMap(({ value, owner }) => [value, mayUseOwner(value) && owner])
+    .flatMap((one) => functionsIn(one, looked.levels));
 });
 
 function mayUseOwner(member: unknown): boolean {
   if (typeof member !== 'function' || isProxy(member)) return false;
   const usesOwner = ({ type }: SyntaxNode) => type === 'ThisExpression' || type === 'Super';
   return isNative(member) || mayContain(member, ['this', 'super'], usesOwner);
-}
-
-/** A field or a method of a value. Only the getters of a module are called, because others could change something. */
-function memberOf(value: unknown, key: PropertyKey): unknown {
-  for (let holder = value; Object(holder) === holder && !isProxy(holder);) {
-    const field = Object.getOwnPropertyDescriptor(holder, key);
-    if (field?.get && holder === value && isModule(value as object))
-      return Reflect.get(value as object, key);
-    if (field !== undefined) return (field.value as unknown) ?? Reflect.get(field, 'get');
-    holder = Object.getPrototypeOf(holder);
-  }
-  return undefined;
-}
-
-function isModule(object: object): boolean {
-  const tag: unknown = Object.getOwnPropertyDescriptor(object, Symbol.toStringTag)?.value;
-  return tag === 'Module' || Object.hasOwn(object, '__esModule');
 }
 
 /** A value if it is a function, and the functions in its fields, its items and its prototypes. */

@@ -1,6 +1,8 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { memoize } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
+import { isObject } from '../../protocol/records.ts';
+import { isPlain } from '../../protocol/values/object-kinds.ts';
 import { isActor } from './actor-tree.ts';
 import { actionsOf, nodesOf, type ChartRun } from './chart.ts';
 import {
@@ -11,9 +13,12 @@ import {
   parseFunction,
   stringIn,
   unwrap,
+  type ArgumentPath,
   type ParsedFunction,
   type SyntaxNode,
 } from '../functions/function-source.ts';
+import { outerValuesOf } from '../functions/helpers.ts';
+import { writeTo } from '../functions/outer-variables.ts';
 import { outsideMark } from './outside-actor.ts';
 import type { Executable } from './repeated-step.ts';
 import { placeText, type Place } from './sandbox.ts';
@@ -25,6 +30,9 @@ type Called = Pick<Executable, 'type' | 'info' | 'params'> & { readonly exec: Pl
 
 /** The plain functions that the chart's steps would have called so far, by name. */
 export const assumedIn = memoize((_: AnyStateMachine): ReadonlySet<string> => new Set());
+
+/** The functions among {@link assumedIn}. */
+export const skippedActionsOf = memoize((_: AnyStateMachine['config']) => new Set<PlainAction>());
 
 /** Records code that a check doesn't run. The verdict names it as its condition. */
 export function assumeIn(chart: AnyStateMachine, name: string): void {
@@ -38,7 +46,7 @@ export function assumeIn(chart: AnyStateMachine, name: string): void {
  * @param action - `type` is the name that XState gives the action.
  * @param owner - The chart whose action it is, if that isn't the chart of the process.
  * @throws FaultlineError `FL205` when the function can reach an actor, to which it can send events, or when
- * its code can't be parsed.
+ * its code can't be parsed. `FL207` when it changes the context.
  */
 export function assumeInert(place: Place & ChartRun, action: Called, owner = place.chart): void {
   const { type, exec, info } = action;
@@ -53,10 +61,21 @@ export function assumeInert(place: Place & ChartRun, action: Called, owner = pla
       'move its code into another function, and call that with the data that it needs.',
     );
   }
+  const written = isRefused
+    ? usesOf(exec).written.find((path) => isInPlainData(info, path))
+    : undefined;
+  if (written !== undefined) {
+    throw new FaultlineError(
+      'FL207',
+      `${placeText(place)} runs ${actionText(type)} that changes "${pathText(written)}" in place.`,
+      'return the new value from an assign action instead.',
+    );
+  }
   const isOwn = taken !== undefined && !actorKeys.includes(taken);
   if (taken === undefined || !isRefused) {
     const isLost = isOwn && hasOwnActor(valueAt(info, taken));
     const name = nameIn(owner, type, exec);
+    skippedActionsOf(chart.config).add(exec);
     assumeIn(chart, isLost ? `${name} (what it sends to ${taken} is lost)` : name);
     return;
   }
@@ -83,6 +102,12 @@ function valueAt(info: Executable['info'], path: string): unknown {
   const [, root = '', key] = /^(\w+)(?:\??\.([\w$]+))?/.exec(path) ?? [];
   const data = (info as Readonly<Record<string, Executable['info']['context'] | undefined>>)[root];
   return key === undefined ? data : data?.[key];
+}
+
+/** Whether a path leads into data that the checker keeps track of, unlike a field of a logger or of another instance. */
+function isInPlainData(info: Executable['info'], [root, key]: Keys): boolean {
+  const value = key === undefined ? undefined : valueAt(info, `${root}.${key}`);
+  return value instanceof Map || value instanceof Set || !isObject(value) || isPlain(value);
 }
 
 /** Whether a value contains an actor that the process runs itself. */
@@ -122,25 +147,40 @@ const actorKeys = ['self', 'system'];
  * The argument through which a function can reach actors: `self`, `system`, or a reference in the context, the event or
  * the parameters. Read from its source, because calling the function may have effects.
  */
-function actorTakenBy(parsed: ParsedFunction, { info, params }: Called): string | undefined {
-  const known = usesIn(parsed);
-  if (known.taken !== undefined) return known.taken;
+function actorTakenBy(parsed: ParsedFunction, { exec, info, params }: Called): string | undefined {
+  const known = usesOf(exec);
+  const taken = known.taken ?? actorNamedAfterEscape(parsed);
+  if (taken !== undefined) return taken;
   const inData = known.read.find((path) => hasOwnActor(valueAt(info, path)));
   return inData ?? (parsed.parameters.length > 1 && hasOwnActor(params) ? 'params' : undefined);
 }
 
-/** How a function uses its first argument. */
+/** The keys that lead from the first argument of an action to a value. */
+type Keys = ArgumentPath['keys'];
+
+/** How an action and its helpers use its first argument. */
 interface Uses {
   /** An actor that it takes in any state. */
   readonly taken: string | undefined;
   /** If it sends to something: the fields of the context and the event that it reads, which may hold the receiver. */
   readonly read: readonly string[];
+  /** The parts of the context that it changes. */
+  readonly written: readonly Keys[];
 }
 
-const usesIn = memoize((parsed: ParsedFunction): Uses => {
-  const keysOf = (node: SyntaxNode) => {
+const usesOf = memoize((action: PlainAction) => usesIn(action, [[]], 0));
+
+/** An argument is followed through this many calls of helpers. */
+const helperDepthMax = 3;
+
+/** @param given - For each parameter of the function, the part of the action's argument that it gets, if any. */
+function usesIn(code: object, given: readonly (Keys | undefined)[], depth: number): Uses {
+  const parsed = parseFunction(code);
+  if (parsed === undefined) return { taken: undefined, read: [], written: [] };
+  const keysOf = (node: SyntaxNode): Keys | undefined => {
     const path = parsed.pathOf(node);
-    return path?.index === 0 ? path.keys : undefined;
+    const start = path && given[path.index];
+    return start && [...start, ...path.keys];
   };
   const members = parsed.nodes.filter((node) => node.type === 'MemberExpression');
   const paths = [...parsed.variables, ...members].map(keysOf).filter((keys) => keys !== undefined);
@@ -155,13 +195,48 @@ const usesIn = memoize((parsed: ParsedFunction): Uses => {
   const read = paths.filter(
     ([root, key]) => (root === 'context' || root === 'event') && key !== undefined,
   );
+  const written = members
+    .filter((node) => writeTo(parsed, node) !== undefined && !isCopied(parsed, node.object))
+    .flatMap((node) => {
+      const keys = keysOf(node);
+      const isMethod = parsed.parentOf(node)!.type === 'CallExpression';
+      return keys?.[0] === 'context' ? [isMethod ? keys.slice(0, -1) : keys] : [];
+    });
+  const inHelpers = parsed.nodes.flatMap((node) => {
+    if (node.type !== 'CallExpression' || depth === helperDepthMax) return [];
+    const passed = node.arguments.map(keysOf);
+    if (passed.every((keys) => keys === undefined)) return [];
+    const helper = outerValuesOf(code).find((one) => one.node === unwrap(node.callee))?.value;
+    return typeof helper === 'function' ? usesIn(helper, passed, depth + 1) : [];
+  });
+  // A helper may get `self` only to log its id.
+  const own = (receiver && pathText(receiver)) ?? (depth === 0 || sends ? named : undefined);
   return {
-    taken: (receiver && pathText(receiver)) ?? named ?? actorNamedAfterEscape(parsed),
-    read: sends ? read.map((keys) => keys.slice(0, 2).join('.')) : [],
+    taken: own ?? inHelpers.find(({ taken }) => taken !== undefined)?.taken,
+    read: [
+      ...(sends ? read.map((keys) => keys.slice(0, 2).join('.')) : []),
+      ...inHelpers.flatMap((uses) => uses.read),
+    ],
+    written: [
+      ...written.toSorted((a, b) => a.length - b.length),
+      ...inHelpers.flatMap((uses) => uses.written),
+    ],
   };
-});
+}
 
-function pathText([root, ...keys]: readonly (string | undefined)[]): string {
+/** Whether an expression may begin with a copy: its variable is a rest element, or gets another value. */
+function isCopied(parsed: ParsedFunction, node: SyntaxNode): boolean {
+  const value = unwrap(node);
+  if (value.type === 'MemberExpression') return isCopied(parsed, value.object);
+  if (value.type !== 'Identifier') return false;
+  return parsed.variables.some((one) => {
+    const parent = parsed.parentOf(one)!;
+    const isAssigned = parent.type === 'AssignmentExpression' && parent.left === one;
+    return one.name === value.name && (isAssigned || parent.type === 'RestElement');
+  });
+}
+
+function pathText([root, ...keys]: Keys): string {
   const parts = keys.map((key = '…') =>
     /^[\p{L}$_][\p{L}\d$_]*$/u.test(key)
       ? `.${key}`
@@ -176,7 +251,7 @@ function pathText([root, ...keys]: readonly (string | undefined)[]): string {
  * `self` or `system`, if a function reads such a key anywhere, and also uses its argument in a way that can't be followed:
  * it passes it on, assigns it, or gets it from a list of arguments.
  */
-function actorNamedAfterEscape(parsed: ParsedFunction): string | undefined {
+const actorNamedAfterEscape = memoize((parsed: ParsedFunction): string | undefined => {
   const escapes = parsed.variables.some((variable) => {
     const path = parsed.pathOf(variable);
     if (path?.index !== 0 || path.keys[0] !== undefined) return refersTo(variable, 'arguments');
@@ -192,4 +267,4 @@ function actorNamedAfterEscape(parsed: ParsedFunction): string | undefined {
     isWritten(node) ? undefined : (keyOf(node) ?? stringIn(node)),
   );
   return actorKeys.find((key) => words.includes(key));
-}
+});

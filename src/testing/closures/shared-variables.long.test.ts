@@ -3,6 +3,7 @@ import { assign, createMachine, emit, fromPromise, sendTo, spawnChild } from 'xs
 import { noticeAllWrites } from '../../engine/statechart/chart.ts';
 import { checkSync, defineProtocol, monitor, role, type Protocol } from '../../index.ts';
 import { modelOf } from '#faultline';
+import { CheckRun } from '../../check/check.ts';
 import { runWalks } from '../../check/run-walks.ts';
 import { SharedVariables } from './shared-variables.ts';
 
@@ -368,7 +369,11 @@ describe('a lock that two processes share outside their charts', () => {
       freshCopy: () => Promise.resolve(copy()),
     });
     await state.requireNone();
-    await expect(state.begin(modelOf(protocol)).end(checkSync(protocol))).rejects.toThrow(
+    const watch = state.begin(modelOf(protocol));
+    // A whole check would notice the lock by itself.
+    const run = new CheckRun(modelOf(protocol), {});
+    while (run.advance(1000));
+    await expect(watch.end({ model: modelOf(protocol), distinctStates: 402 })).rejects.toThrow(
       '[FL214] The chart of reader',
     );
   });

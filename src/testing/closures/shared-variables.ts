@@ -1,5 +1,6 @@
 import {
   allSteps,
+  dependsOn,
   eventTypeOf,
   findDifferentIn,
   findInterference,
@@ -9,6 +10,7 @@ import {
   timesAndIds,
   type RetakenStep,
 } from '../../engine/audit/followed-steps.ts';
+import { requireNoSharedWrite } from '../../engine/audit/shared-writes.ts';
 import type {
   WatchedSearch,
   VariableAudit,
@@ -78,7 +80,7 @@ export class SharedVariables implements VariableAudit {
   /** The first steps of each process and monitor. */
   #first: readonly (readonly RetakenStep[])[] = [];
 
-  /** @param file - Without it, as in a test, a write is only a condition of the verdict. */
+  /** @param file - Without it, as in a test, no steps are compared. */
   constructor(file?: WatchedFile) {
     this.#file = file;
     if (file === undefined) return;
@@ -220,7 +222,7 @@ interface Loaded {
   readonly outer: OuterState | undefined;
 }
 
-/** Without a fresh copy, the writes are conditions of the verdict, and some variables can't be watched. */
+/** Without a fresh copy, only a write that looks like that of a cache is accepted, and some variables can't be watched. */
 function watchWithoutCopy(model: Model): VariableWatch {
   // A single machine may write.
   const isMachine = model.protocol.machine !== undefined;
@@ -232,6 +234,9 @@ function watchWithoutCopy(model: Model): VariableWatch {
       return { assumed: [], unseen: isMachine ? [] : ['any variable'], unsteadyFiles: [] };
     const after = readOuterState(searched.model, scripts.isUsers);
     const written = writtenBetween(scripts.before, after);
+    const functions =
+      written.length === 0 ? [] : [...after.functions.keys()].filter(scripts.isUsers);
+    requireNoSharedWrite(functions, () => functions);
     const { unseen, unsteadyFiles } = scripts.blindSpots(after);
     return {
       assumed: written.map(writesText),
@@ -267,18 +272,4 @@ function explore(given: Model, states: number): StateSlots | undefined {
     if (error instanceof FaultlineError && error.code === 'FL302') throw error;
     return undefined;
   }
-}
-
-function dependsOn(changed: readonly string[], step: RetakenStep, when: string): FaultlineError {
-  const { owner, from, trigger } = step;
-  const state = from && JSON.stringify(from.snapshot.value).replaceAll('"', '');
-  const onEvent = trigger === undefined ? '' : ` on event "${eventTypeOf(step)}"`;
-  const place = from === undefined ? 'while starting' : `in state "${state}"${onEvent}`;
-  const subject = trigger === undefined ? 'The function "stimuli"' : 'The chart';
-  const names = changed.map((name) => `"${name}"`).join(' or ');
-  return new FaultlineError(
-    'FL214',
-    `${subject} of ${owner}, ${place}, depends on ${names === '' ? 'a variable' : `the variable ${names}`} of a module: ${when} it gives a different result.`,
-    'keep the value in the context. If another process needs the value, send it in a message.',
-  );
 }

@@ -1,0 +1,76 @@
+/** Finds the helpers and constants that a function uses. That needs Node's inspector, so in a browser there are none. */
+import { memoize } from '../../base/maps.ts';
+import { isProxy, variablesAround } from './function-internals.ts';
+import { keyOf, parseFunction, type SyntaxNode } from './function-source.ts';
+
+/** An expression that begins with a variable from outside a function. Of `tools.clock.read`, only the last member counts. */
+export interface OuterValue {
+  readonly node: SyntaxNode;
+  readonly value: unknown;
+  /** The object that has the value as a member, if any. */
+  readonly owner: unknown;
+}
+
+/**
+ * The values that a function takes from the variables around it, except from global ones.
+ *
+ * Cost: a session of the inspector, if the function uses such a variable.
+ */
+export const outerValuesOf = memoize((code: object): readonly OuterValue[] => {
+  const parsed = parseFunction(code);
+  const free = parsed?.variables.filter((one) => parsed.isFree(one)) ?? [];
+  const around = variablesIfAny(code, [...new Set(free.map(({ name }) => name))]);
+  return free.flatMap((variable) => {
+    const found = around.find(({ name }) => name === variable.name);
+    if (found === undefined) return [];
+    let outer: OuterValue = { node: variable, value: found.value, owner: undefined };
+    for (;;) {
+      const use = parsed!.parentOf(outer.node);
+      const isMember = use?.type === 'MemberExpression' && use.object === outer.node;
+      const key = isMember ? keyOf(use) : undefined;
+      const member = key === undefined ? undefined : memberOf(outer.value, key);
+      if (member === undefined) return outer;
+      outer = { node: use!, value: member, owner: outer.value };
+    }
+  });
+});
+
+function variablesIfAny(code: object, names: readonly string[]) {
+  try {
+    return names.length === 0 ? [] : variablesAround(code, names);
+  } catch {
+    return [];
+  }
+}
+
+/** A helper may come from a package with thousands of functions, and each takes about 0.5 ms. */
+const helpersMax = 30;
+
+/** The nearest helpers of some functions: those that they name, then those that these name, and so on. */
+export function helpersOf(functions: readonly object[]): readonly object[] {
+  const found = new Set(functions);
+  const ownCount = found.size;
+  // The set grows during the loop.
+  for (const code of found) {
+    if (found.size - ownCount >= helpersMax) break;
+    for (const { value } of outerValuesOf(code)) if (typeof value === 'function') found.add(value);
+  }
+  return [...found].slice(ownCount);
+}
+
+/** A field or a method of a value. Only the getters of a module are called, because others could change something. */
+export function memberOf(value: unknown, key: PropertyKey): unknown {
+  for (let holder = value; Object(holder) === holder && !isProxy(holder);) {
+    const field = Object.getOwnPropertyDescriptor(holder, key);
+    if (field?.get && holder === value && isModule(value as object))
+      return Reflect.get(value as object, key);
+    if (field !== undefined) return (field.value as unknown) ?? Reflect.get(field, 'get');
+    holder = Object.getPrototypeOf(holder);
+  }
+  return undefined;
+}
+
+function isModule(object: object): boolean {
+  const tag: unknown = Object.getOwnPropertyDescriptor(object, Symbol.toStringTag)?.value;
+  return tag === 'Module' || Object.hasOwn(object, '__esModule');
+}
