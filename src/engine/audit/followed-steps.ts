@@ -116,8 +116,8 @@ export function findDifferentIn(
   return undefined;
 }
 
-/** So many steps are taken again after each search, in equal shares for the processes and monitors. That takes about 2 ms. */
-const retakenMax = 128;
+/** So many steps are taken again after each search, in equal shares for the processes and monitors. */
+const retakenMax = 64;
 
 /**
  * Takes the first steps of a search again. The search has computed each of them once, so a later write to a variable outside
@@ -125,21 +125,27 @@ const retakenMax = 128;
  *
  * @throws FaultlineError `FL214` if a step has another result now.
  */
-export function requireSameFirstSteps({ model, processes, monitors }: StateSlots): void {
+export function requireSameFirstSteps({ processes, monitors }: StateSlots): void {
   const tables = [...processes, ...monitors];
-  for (const [index, table] of tables.entries()) {
-    const call = callerIn(model, index, table.states.values);
-    for (const { state, trigger } of knownCalls(table).take(
-      Math.ceil(retakenMax / tables.length),
-    )) {
+  const share = Math.ceil(retakenMax / tables.length);
+  for (const table of tables) {
+    for (const { state, trigger } of knownCalls(table).take(share)) {
       if (trigger === undefined) continue;
       const from = table.states.stateAt(state);
-      const known = { result: '', step: table.steps.get(state, trigger)! };
-      const again = call(from, trigger, known);
-      if (again === known || again.step === undefined) continue;
-      if (again.result !== resultText(known.step))
+      const known = table.steps.get(state, trigger)!;
+      const again = stepIfAny(table, from, trigger) ?? known;
+      if (!isSameStep(known, again) && resultText(known) !== resultText(again))
         throw dependsOn([], { owner: ownerOf(table), from, trigger }, 'after the check');
     }
+  }
+}
+
+function stepIfAny({ stepper }: ChartTable, from: LocalState, trigger: Trigger) {
+  try {
+    return stepper.once(from, trigger);
+  } catch {
+    // Only the search knows what to do if a step asks for the time or for its actors.
+    return undefined;
   }
 }
 

@@ -43,20 +43,19 @@ function variablesIfAny(code: object, names: readonly string[]) {
   }
 }
 
-/** A helper may come from a package with thousands of functions, and each takes about 0.5 ms. */
-const helpersMax = 30;
-
-/** The nearest helpers of some functions: those that they name, then those that these name, and so on. */
+/** The helpers that some functions name, and the helpers of those. Each further level would slow down every check. */
 export function helpersOf(functions: readonly object[]): readonly object[] {
-  const found = new Set(functions);
-  const ownCount = found.size;
-  // The set grows during the loop.
-  for (const code of found) {
-    if (found.size - ownCount >= helpersMax) break;
-    for (const { value } of outerValuesOf(code)) if (typeof value === 'function') found.add(value);
-  }
-  return [...found].slice(ownCount);
+  const first = functions.flatMap(helpersNamedBy);
+  const all = new Set([...first, ...first.flatMap(helpersNamedBy)]);
+  return [...all.difference(new Set(functions))];
 }
+
+const helpersNamedBy = memoize((code: object): readonly object[] => {
+  const parsed = parseFunction(code);
+  const isOuter = parsed?.variables.some((one) => !(one.name in globalThis) && parsed.isFree(one));
+  if (isOuter !== true) return [];
+  return outerValuesOf(code).flatMap(({ value }) => (typeof value === 'function' ? value : []));
+});
 
 /** A field or a method of a value. Only the getters of a module are called, because others could change something. */
 export function memberOf(value: unknown, key: PropertyKey): unknown {
