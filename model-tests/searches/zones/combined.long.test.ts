@@ -81,10 +81,8 @@ describe('Beside zones', () => {
         (view: View) => !isIn('rare')(view) || stampOf(view, 'stmap') !== 0,
       ),
     };
-    const result = checkSync(
-      timedStates({ a: { ...Object.fromEntries(steps), out: {} } }, { properties }),
-    );
-    expect(result.properties[0]).toMatchObject({ verdict: 'holds', missing: [{ name: 'stmap' }] });
+    const protocol = timedStates({ a: { ...Object.fromEntries(steps), out: {} } }, { properties });
+    expect(() => checkSync(protocol)).toThrow('[FL310] The property set reads "stmap"');
   });
 
   it('a crashed process would restart with a later time after a wait', () => {
