@@ -50,12 +50,9 @@ export function helpersOf(functions: readonly object[]): readonly object[] {
   return [...all.difference(new Set(functions))];
 }
 
-const helpersNamedBy = memoize((code: object): readonly object[] => {
-  const parsed = parseFunction(code);
-  const isOuter = parsed?.variables.some((one) => !(one.name in globalThis) && parsed.isFree(one));
-  if (isOuter !== true) return [];
+function helpersNamedBy(code: object): readonly object[] {
   return outerValuesOf(code).flatMap(({ value }) => (typeof value === 'function' ? value : []));
-});
+}
 
 /** A field or a method of a value. Only the getters of a module are called, because others could change something. */
 export function memberOf(value: unknown, key: PropertyKey): unknown {
