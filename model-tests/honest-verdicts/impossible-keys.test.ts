@@ -3,6 +3,7 @@
 import { checkSync, defineProtocol, monitor, observer, role, send } from 'faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
+import { mistakesIn } from '../../src/engine/audit/mistakes.fixture.ts';
 
 const flags = { blamed: { culprit: 'server' } };
 const failed = () => ({ lease: { reason: 'expired' }, failure: 'timeout' });
@@ -95,7 +96,7 @@ describe('A property', () => {
       (view) => !view.inFlight('put').some(({ epoch }: any) => epoch > 2),
     ],
   ])('is refused if it reads %s', (text, holds) => {
-    expect(() => checkInvariant(holds)).toThrow(`[FL310] The property fine reads ${text}`);
+    expect(mistakesIn(checkInvariant(holds))).toContain(`[FL310] The property fine reads ${text}`);
     expect('lenght' in []).toBe(false);
   });
 
@@ -103,7 +104,7 @@ describe('A property', () => {
     ['frist', (view) => own(view).name !== 'frist'],
     ['Put', (view) => !view.messages.some(({ type }: any) => type === 'Put')],
   ])('is refused if it compares with the misspelled text %s', (text, holds) => {
-    expect(() => checkInvariant(holds)).toThrow(
+    expect(mistakesIn(checkInvariant(holds))).toContain(
       `[FL310] The property fine compares a value with "${text}"`,
     );
   });
@@ -148,7 +149,7 @@ describe('A monitor', () => {
     ['reads "cuont" of a copy', { added: (_, event) => !({ ...event }.cuont > 2) && {} }],
     ['asks for the observation "addded"', { addded: () => false }],
   ])('is refused if it %s', (text, rules) => {
-    expect(() => checkMonitor(rules)).toThrow(`[FL310] The monitor fine ${text}`);
+    expect(mistakesIn(checkMonitor(rules))).toContain(`[FL310] The monitor fine ${text}`);
   });
 
   const isQuiet = (_: unknown, { level }: any) => !(level > 1) && {};

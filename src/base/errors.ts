@@ -65,7 +65,7 @@ export const errorCodes = {
   FL309:
     'A `linearizable` monitor has reached its limit, because a history has too many orders to try. The result is unknown, and the exit code is 3.',
   FL310:
-    'A property, a monitor or a `stimuli` function depends on a name that can never exist: a key that no chart gives to that value, an unknown member of a list, a text, a number, a Set or a Map, or a misspelled type or text.',
+    'A property, a monitor or a `stimuli` function depends on a name that can never exist: a key that no chart gives to that value, an unknown member of a list, a text, a number, a Set or a Map, or a misspelled type or text. The result is unknown, and the exit code is 3.',
   FL401: 'A protocol has no initial state.',
   FL402:
     'Faultline repeated a step, but the step was no longer enabled or led to a different state.',

@@ -14,7 +14,7 @@ import type { MachineFindings } from './machine/finding.ts';
 import { declaredOf, notAskedIn } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import { untriedIn } from '../protocol/untried-faults.ts';
-import type { AuditedOutcome } from './audit-outcome.ts';
+import { isImpossibleName, unlessImpossible, type AuditedOutcome } from './audit-outcome.ts';
 import { isDeclared } from './declared-bounds.ts';
 import { takesNoStep } from './machine/findings.ts';
 import { fixedSourcesOf } from './machine/machine-policy.ts';
@@ -55,13 +55,12 @@ export function conclude(
         : asTested(own, outcome);
     const { missing, constants } =
       audited.properties.find(({ name }) => name === result.name) ?? {};
-    return { ...result, ...(missing && { missing }), ...(constants && { constants }) };
+    const found = { ...(missing && { missing }), ...(constants && { constants }) };
+    return unlessImpossible({ ...result, ...found }, audited.doubts);
   });
-  const { verdict, offer } = verdictAndOffer(
-    { ...outcome, properties, machine },
-    declaredIn(entries),
-    options,
-  );
+  const judged = verdictAndOffer({ ...outcome, properties, machine }, declaredIn(entries), options);
+  const isMistaken = judged.verdict !== 'violated' && audited.doubts.some(isImpossibleName);
+  const { verdict, offer } = isMistaken ? { verdict: 'unknown' as const } : judged;
   const fields = {
     ...found,
     verdict,

@@ -30,7 +30,7 @@ import {
 } from '../engine/verdict/verdict.ts';
 import { withDefaultHorizon } from '../engine/system/time/horizon.ts';
 import { horizonMax } from '../protocol/faults.ts';
-import { auditKnownSteps } from './audit-outcome.ts';
+import { auditKnownSteps, isImpossibleName, unlessImpossible } from './audit-outcome.ts';
 import { assumptions, ofTime, type Doubt } from './doubts.ts';
 import { withPauses } from './given-options.ts';
 import { skippingHardHistories, unlessSkipping, whySkipping } from './hard-histories.ts';
@@ -160,7 +160,10 @@ export function runWalks(
       ...assumptions({ assumed, unfailing }),
       ...ofTime({ ...result, waits }),
     ];
-    return audited.length === 0 ? result : { ...result, audited };
+    if (audited.length === 0) return result;
+    const properties = result.properties.map((one) => unlessImpossible(one, doubts));
+    const isMistaken = result.verdict !== 'violated' && doubts.some(isImpossibleName);
+    return { ...result, ...(isMistaken && { verdict: 'unknown' }), properties, audited };
   }
   return perform(stages(model));
 }

@@ -208,6 +208,7 @@ const aboutEvents: readonly Doubt['kind'][] = [
   'between ticks',
   'endless wait',
   'equal objects',
+  'impossible name',
 ];
 
 /** A key for what a doubt is about. It omits the doubt's lists, which differ between batches. */

@@ -1,7 +1,7 @@
 /** A spec as the text of its files. The first one exports it as `protocol`. */
 export interface WrittenSpec {
   readonly files: Readonly<Record<string, string>>;
-  /** What the command must say. Undefined if it may have no doubt. A text that begins with an error code rejects the spec. */
+  /** What the command must say. Undefined if it may have no doubt. A text that begins with an error code rejects the spec, or with FL310 leaves it unknown. */
   readonly says?: string;
   /** What `expectHolds` says instead. */
   readonly librarySays?: string;

@@ -93,13 +93,14 @@ async function checkInLab(project: Project) {
   return { checked, headline: headlineOf({ model: modelFor(protocol, settings), checked }, []) };
 }
 
-const isError = (says = '') => says.startsWith('[FL');
+const isUnknown = (says = '') => says.startsWith('[FL310]');
+const isError = (says = '') => says.startsWith('[FL') && !isUnknown(says);
 
 /** Expects the exit code and the doubt that the spec names. */
 export async function expectDoubtOfCommand(project: Project, { says }: WrittenSpec) {
   const isRejected = isError(says);
   const command = await project.run('check', 'spec.mjs');
-  expect(command.code, command.stdout + command.stderr).toBe(isRejected ? 2 : 0);
+  expect(command.code, command.stdout + command.stderr).toBe(isRejected ? 2 : isUnknown(says) ? 3 : 0);
   const told = flat(isRejected ? command.stderr : command.stdout);
   if (says === undefined) expect(told).toMatch(/Holds in all \d+ states \([\d.]+ s\)\.$/);
   else expect(told).toContain(says);
@@ -119,13 +120,25 @@ export async function expectSameDoubts(spec: WrittenSpec, isSeenInLab: boolean) 
 
   if (librarySays === undefined) expect(library.stderr).toBe('');
   else expect(flat(library.stderr)).toContain(librarySays);
-  expect(library.code === 0).toBe(!isError(librarySays));
+  expect(library.code === 0).toBe(!isError(librarySays) && !isUnknown(librarySays));
 
   if (isRejected) {
     const [code] = /\[FL\d+\]/.exec(command.stderr)!;
     for (const other of [json, walk, docs])
       expect(other.stdout + other.stderr).toContain(code.slice(1, -1));
     if (isSeenInLab) await expect(checkInLab(project)).rejects.toThrow(code);
+    return;
+  }
+  if (isUnknown(says)) {
+    const { protocol: id } = JSON.parse(json.stdout) as CheckJson;
+    expect([json.code, walk.code]).toEqual([3, needsAllStates ? 0 : 3]);
+    expect(project.read(`pages/${id}.md`)).toContain('FL310');
+    if (!isSeenInLab) return;
+    const { checked, headline } = await checkInLab(project);
+    expect([checked.verdict, headline.details.join()]).toEqual([
+      'unknown',
+      expect.stringContaining('FL310'),
+    ]);
     return;
   }
   const { doubts = [], protocol: id } = JSON.parse(json.stdout) as CheckJson;

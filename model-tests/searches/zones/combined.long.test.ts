@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { raise } from 'xstate';
 import type { View } from '../../../src/protocol/view.ts';
 import { timedStates } from './small-protocols.ts';
+import { mistakesIn } from '../../../src/engine/audit/mistakes.fixture.ts';
 
 const { alwaysReachable, deadlockFree, invariant, reachable, stepInvariant } = propertiesFor();
 const verdictsOf = (protocol: Protocol) =>
@@ -82,7 +83,7 @@ describe('Beside zones', () => {
       ),
     };
     const protocol = timedStates({ a: { ...Object.fromEntries(steps), out: {} } }, { properties });
-    expect(() => checkSync(protocol)).toThrow('[FL310] The property set reads "stmap"');
+    expect(mistakesIn(checkSync(protocol))).toContain('[FL310] The property set reads "stmap"');
   });
 
   it('a crashed process would restart with a later time after a wait', () => {

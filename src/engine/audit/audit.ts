@@ -1,3 +1,4 @@
+import { FaultlineError } from '../../base/errors.ts';
 import { groupedBy } from '../../base/maps.ts';
 import { helpersOf } from '../functions/helpers.ts';
 import { declaredCode, runFunctionsIn } from '../functions/outer-variables.ts';
@@ -15,7 +16,7 @@ import { areChangesForbidden } from './forbidden-values.ts';
 import { findAbsentReplyFields, type AbsentReplyField } from './reply-fields.ts';
 import { requireNoSharedWrite } from './shared-writes.ts';
 import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
-import { withVacuity } from './vacuity.ts';
+import { vacuityTest } from './vacuity.ts';
 
 /** What filled the tables. A `SearchResult` has these fields. */
 export interface SeenSteps extends Partial<Pick<SearchResult, 'ending'>> {
@@ -31,6 +32,8 @@ export type AuditExtent = 'all' | 'bound' | 'until stopped' | 'runs';
 
 /** A sign that a spec checks less than its author thinks, as plain JSON data. */
 export type AuditDoubt =
+  /** No verdict passes with this doubt. Without a `property`, it concerns them all. */
+  | { readonly kind: 'impossible name'; readonly property?: string; readonly text: string }
   | {
       readonly kind: 'absent name';
       readonly property: string;
@@ -65,7 +68,7 @@ export interface Audited {
  * failed: a name that never occurs, data that never changes, stimuli that are never offered. After a violation, it only
  * looks for fields that charts miss in the replies of servers, which may have caused the violation.
  *
- * @throws FaultlineError `FL214` for a step that depends on an outer variable, `FL310` for a name that can never exist.
+ * @throws FaultlineError `FL214` for a step that depends on an outer variable.
  *
  * Cost: at most one more call for each distinct local step. There are far fewer of them than states.
  */
@@ -77,7 +80,21 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
   if (extent === 'until stopped') return { properties: seen.properties, doubts: inReplies };
   requireSameFirstSteps(stateSlots);
   requireNoSkippedWrite(stateSlots);
-  const properties = withVacuity(seen.properties, stateSlots, extent);
+  const impossible: AuditDoubt[] = [];
+  const unlessImpossible = <Found>(find: () => Found, about: { readonly property?: string }) => {
+    try {
+      return find();
+    } catch (error) {
+      if (!(error instanceof FaultlineError) || error.code !== 'FL310') throw error;
+      const text = `[${error.code}] ${error.problem} Fix: ${error.fix}`;
+      impossible.push({ kind: 'impossible name', ...about, text });
+      return undefined;
+    }
+  };
+  const withVacuity = vacuityTest(stateSlots, extent);
+  const properties = seen.properties.map(
+    (one) => unlessImpossible(() => withVacuity(one), { property: one.name }) ?? one,
+  );
   const absent = properties.flatMap(({ name: property, missing = [] }) =>
     missing.map((absent): AuditDoubt => ({ kind: 'absent name', property, absent, extent })),
   );
@@ -90,10 +107,11 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
   const equal = properties.flatMap(({ name: property, trace }): AuditDoubt[] =>
     trace === undefined && readers.has(property) ? [{ kind: 'equal objects', property }] : [],
   );
-  const unoffered = findUnofferedStimuli(stateSlots, true)
+  const unoffered = (unlessImpossible(() => findUnofferedStimuli(stateSlots, true), {}) ?? [])
     .filter(({ missing }) => extent === 'all' || missing.length > 0)
     .map((one): AuditDoubt => ({ kind: 'unoffered stimuli', ...one, extent }));
-  return { properties, doubts: [...inReplies, ...absent, ...constant, ...equal, ...unoffered] };
+  const doubts = [...impossible, ...inReplies, ...absent, ...constant, ...equal, ...unoffered];
+  return { properties, doubts };
 }
 
 /** A plain function isn't called, so the variables that it would change keep their first values. */

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { checkSync, defineProtocol, monitor, observer, role } from '../../index.ts';
+import { mistakesIn } from './mistakes.fixture.ts';
 
 type Untyped = Readonly<Record<string, number | undefined>>;
 
@@ -35,13 +36,13 @@ it.each([
 ])('finds a missing field that %s reads in a single step', (_, chart) => {
   const roles = () => ({ counter: role(counter, { stimuli: ['add'] }) });
   const monitors = { small: monitor('it stays small', chart) };
-  expect(() => checkSync(defineProtocol({ id: 'a', roles, monitors }))).toThrow(
-    '[FL310] The monitor small reads "cuont", which no observation "added" ever has.\n  Fix: write "count".',
+  expect(mistakesIn(checkSync(defineProtocol({ id: 'a', roles, monitors })))).toContain(
+    '[FL310] The monitor small reads "cuont", which no observation "added" ever has. Fix: write "count".',
   );
 });
 
 it('finds a missing key that a function stimuli reads in a single state', () => {
   const stimuli = ({ context }: { context: Untyped }) => (isTooLarge(context) ? [] : ['add']);
   const roles = () => ({ counter: role(counter, { stimuli }) });
-  expect(() => checkSync(defineProtocol({ id: 'a', roles }))).toThrow(/FL310.*reads "cuont"/);
+  expect(mistakesIn(checkSync(defineProtocol({ id: 'a', roles })))).toMatch(/FL310.*reads "cuont"/);
 });

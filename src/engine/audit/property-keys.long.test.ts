@@ -12,6 +12,7 @@ import {
 } from '../../index.ts';
 import { propertiesFor, type Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
+import { mistakesIn } from './mistakes.fixture.ts';
 
 /** Any data, as in a spec without types. */
 type Loose = { readonly [key: string]: Loose } & readonly Loose[] & ReadonlyMap<string, Loose>;
@@ -74,14 +75,9 @@ function missingIn(asked: Property, options?: CheckOptions) {
 
 /** The key that a check refuses, with the one that it suggests. A key that is only doubted fails the test. */
 function refusedIn(protocol: Protocol, options?: CheckOptions): readonly string[] {
-  let result;
-  try {
-    result = checkSync(protocol, options);
-  } catch (error) {
-    const found = /\[FL310\].* reads "(.*?)".*\n.*?"(.*?)"/.exec(String(error));
-    if (found === null) throw error;
-    return [`${found[1]} for ${found[2]}`];
-  }
+  const result = checkSync(protocol, options);
+  const found = /\[FL310\].* reads "(.*?)".* Fix: .*?"(.*?)"/.exec(mistakesIn(result));
+  if (found !== null) return [`${found[1]} for ${found[2]}`];
   expect(result.properties[0]!.missing).toBeUndefined();
   return [];
 }

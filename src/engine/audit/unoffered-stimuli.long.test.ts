@@ -3,6 +3,7 @@ import { assign, createMachine } from 'xstate';
 import { boolean, checkSync, defineProtocol, role } from '../../index.ts';
 import { wordedDoubts } from '../../report/worded.fixture.ts';
 import { expectHolds } from '../../testing/expect-holds.ts';
+import { mistakesIn } from './mistakes.fixture.ts';
 
 const shop = createMachine({
   context: (): { stock: number; isClosed?: boolean; stocks?: number } => ({ stock: 2 }),
@@ -63,7 +64,7 @@ describe('A function stimuli', () => {
 
   it.each<[string, Parameters<typeof shopWith>[0]]>([
     [
-      '"stok", which no context of shop ever has.\n  Fix: write "stock".',
+      '"stok", which no context of shop ever has. Fix: write "stock".',
       ({ context }) => (context.stok! > 0 ? ['buy'] : []),
     ],
     [
@@ -72,7 +73,7 @@ describe('A function stimuli', () => {
     ],
     ['"state" of its argument', ({ state }) => (state === 'open' ? ['buy'] : [])],
   ])('is refused if it reads %s', (text, stimuli) => {
-    expect(() => checkSync(shopWith(stimuli))).toThrow(`[FL310] ${subject} reads ${text}`);
+    expect(mistakesIn(checkSync(shopWith(stimuli)))).toContain(`[FL310] ${subject} reads ${text}`);
   });
 
   it('is not named if a parameter switches it off, or if its key appears later', () => {

@@ -8,6 +8,7 @@ import type { View } from '../../protocol/view.ts';
 import { checkJson } from '../../api/reports.ts';
 import { wordedDoubts } from '../../report/worded.fixture.ts';
 import type { CheckOptions } from '../../searches/options.ts';
+import { mistakesIn } from './mistakes.fixture.ts';
 
 const voter = createMachine({
   context: { epoch: 0, decided: null, log: [] },
@@ -89,7 +90,7 @@ describe('A property that asks for what never occurs', () => {
     ['reads "epoch", which no context of bank', always((view) => dataOf(view, 'bank').epoch !== 1)],
     ['asks for the message "withdarw"', always((view) => view.inFlight('withdarw').length === 0)],
   ])('is refused if no chart has the name, and it %s', (text, asked, options) => {
-    expect(() => checked(asked, options)).toThrow(`[FL310] The property asked ${text}`);
+    expect(mistakesIn(checked(asked, options))).toContain(`[FL310] The property asked ${text}`);
   });
 
   it('is told the type of message and the nearest one', () => {

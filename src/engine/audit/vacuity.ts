@@ -15,17 +15,17 @@ import { contextsIn, sentTypes } from './found-values.ts';
 import { absentForMonitor } from './monitor-vacuity.ts';
 
 /**
- * Adds to the properties of a complete search or of random runs why they could not have failed: they or their monitors ask for names that never
- * occur, or all that they read is constant. It relies on the questions that the properties asked during the search.
+ * Makes the function that adds to a property's result why it could not have failed: the property or its monitors ask for names that never
+ * occur, or all that it reads is constant. It relies on the questions that the property asked during the search, and throws
+ * FaultlineError `FL310` for a name that can never exist.
  *
  * Cost: for most properties, a look at the first few values of the slots that they read. At most one look at each value.
  * Source: Beer, Ben-David, Eisner & Rodeh, "Efficient detection of vacuity in temporal model checking", 2001.
  */
-export function withVacuity(
-  results: readonly PropertyResult[],
+export function vacuityTest(
   stateSlots: StateSlots,
   extent: 'all' | 'runs',
-): readonly PropertyResult[] {
+): (result: PropertyResult) => PropertyResult {
   const spelling = Spelling.of(
     stateSlots,
     stateSlots.monitors.map(({ declaration }) => declaration),
@@ -37,7 +37,7 @@ export function withVacuity(
         ? getOrMake(ofMonitors, index, () => absentForMonitor(stateSlots, index))
         : [],
     );
-  return results.map((property): PropertyResult => {
+  return (property) => {
     if (property.trace !== undefined) return property;
     const questions = questionsOf(stateSlots, property.name);
     const isInvariant = hasTrait(property, 'isAssertion');
@@ -53,7 +53,7 @@ export function withVacuity(
     if (missing.length > 0) return { ...property, missing };
     const constants = isConstant ? constantsOf(stateSlots, questions) : [];
     return constants.length > 0 ? { ...property, constants } : property;
-  });
+  };
 }
 
 function questionsOf({ queries }: StateSlots, property: string): readonly SlotQuestion[] {

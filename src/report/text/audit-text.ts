@@ -4,6 +4,8 @@ import { truncated } from '../text-layout.ts';
 /** The sentences that tell a finding of the audit. */
 export function auditText(doubt: AuditDoubt): string {
   switch (doubt.kind) {
+    case 'impossible name':
+      return doubt.text;
     case 'absent name':
       return absentText(doubt);
     case 'constant data':

@@ -40,6 +40,7 @@ export type DoubtOf<Kind extends Doubt['kind']> = Doubt & { readonly kind: Kind 
 const wordings: {
   readonly [Kind in Doubt['kind']]: readonly [DoubtGroup, (doubt: DoubtOf<Kind>) => string];
 } = {
+  'impossible name': ['vacuous', auditText],
   'absent name': ['vacuous', auditText],
   'constant data': ['vacuous', auditText],
   'unoffered stimuli': ['vacuous', auditText],

@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../base/errors.ts';
 import type { Doubt } from '../../check/doubts.ts';
-import { requireBuiltInMembers } from '../../engine/audit/impossible-keys.ts';
+import { requireKnownNames } from '../../engine/audit/impossible-keys.ts';
 import { callAgain } from '../../engine/audit/known-calls.ts';
 import { callWithViews, PropertyKeys } from '../../engine/audit/property-keys.ts';
 import { Spelling } from '../../engine/audit/spelling.ts';
@@ -134,11 +134,13 @@ export class MissingKeys {
           );
         return keys.record(call, ownerOf);
       };
-      requireBuiltInMembers(model, name, this.#spelling, () => {
+      const call = () => {
         // The last state has the most data, and so tells how many states there is time for.
         const stride = Math.ceil((views.length * (1 + recordAt(views.length - 1))) / readsMax);
         for (let at = 0; at < views.length - 1; at += stride) recordAt(at);
-      });
+      };
+      const reader = `The property ${name}`;
+      requireKnownNames(model, this.#spelling, { reader, declaration: property, call });
     }
   }
 
