@@ -139,6 +139,7 @@ export class MissingKeys {
         const stride = Math.ceil((views.length * (1 + recordAt(views.length - 1))) / readsMax);
         for (let at = 0; at < views.length - 1; at += stride) recordAt(at);
       };
+      call();
       const reader = `The property ${name}`;
       requireKnownNames(model, this.#spelling, { reader, declaration: property, call });
     }
