@@ -113,11 +113,6 @@ export function sameId(first: string, second: string, id: string): FaultlineErro
   );
 }
 
-/** Whether the arguments are a single protocol. Its file then runs without the guard, as for `check`. */
-export function isOneProtocol([name = '', ...others]: readonly string[]): boolean {
-  return others.length === 0 && !isFolderOrGlob(name, bundledNames()) && mayBeProtocol(name);
-}
-
 function mayBeProtocol(name: string): boolean {
   const { path } = splitSpec(name);
   // A bundled spec is no file, and `findSpec` suggests a name for a missing one.
