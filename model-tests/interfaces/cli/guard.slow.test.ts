@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 import { symlinkSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
 import { afterAll, describe, expect, it } from 'vitest';
 import { program, run } from './support/faultline.ts';
 import { lampMachine, scratchProject } from './support/scratch-project.ts';
@@ -207,4 +208,58 @@ it('guards the files that the TypeDoc plugin loads', async () => {
   expect(stderr).toContain('Blocked: src/lamp.ts:2 tried to remove "orders.json".');
   expect(project.read('orders.json')).toBe(data['orders.json']);
   expect(project.read('api.json')).toContain('The statechart of lamp');
+});
+
+describe('docs of one named file', () => {
+  const top = `${imports}writeFileSync('orders.json', '[]');\nexecSync('touch by-shell');\n`;
+  const project = scratchProject({
+    ...data,
+    'src/lamp.ts': `${top}// Not made with defineProtocol.\nexport const lamp = ${chart('lamp')};`,
+    'src/lock.ts': `${top}import { defineProtocol, role } from 'faultline';
+      export const lock = defineProtocol({ id: 'lock', roles: () => ({ one: role(${chart('one')}) }) });`,
+  });
+  const before = project.contents();
+
+  it.each(['lamp', 'lock'])('guards the top level of %s.ts', async (name) => {
+    const { code, stderr } = await project.run('docs', `src/${name}.ts`);
+    expect([code, project.contents('docs')], stderr).toEqual([0, before]);
+    expect(blockedLines(stderr, `src/${name}.ts`)).toEqual([firstLine, firstLine + 1]);
+    expect(project.read(`docs/${name}.md`)).toContain(name);
+  });
+});
+
+it('gives each kind of import and of path a copy of a database', async () => {
+  const named = "import { Database } from 'node:sqlite';";
+  const url = "new URL('../my data.db', import.meta.url)";
+  const openings = {
+    named: `${named} const db = new Database('my data.db');`,
+    namespace: `import * as all from 'node:sqlite'; const db = new all.DatabaseSync(${url});`,
+    dynamic: "const db = new (await import('node:sqlite')).Database(Buffer.from('my data.db'));",
+    href: `${named} const db = new Database(${url}.href);`,
+    uri: `${named} const db = new Database(Buffer.from('file:my%20data.db?cache=shared'));`,
+  };
+  const machine = (name: string) => `import { createMachine } from 'xstate';
+    export const ${name} = createMachine({ initial: state, states: { idle: { type: 'final' } } });`;
+  const files = Object.entries(openings).map(([name, opening]) => [
+    `src/${name}.ts`,
+    `${opening}\nconst { state } = db.prepare('DELETE FROM orders RETURNING state').get();\n${machine(name)}`,
+  ]);
+  const project = scratchProject({
+    ...(Object.fromEntries(files) as Record<string, string>),
+    'src/reader.ts': `${named} new Database('file::memory:'), new Database('file:a?mode=memory');
+      const { state } = new Database(${url}, { readOnly: true }).prepare('SELECT * FROM orders').get();
+      ${machine('reader')}`,
+  });
+  const database = new DatabaseSync(project.at('my data.db'));
+  // In this mode, SQLite creates two more files for a reader.
+  database.exec('PRAGMA journal_mode = WAL');
+  database.exec("CREATE TABLE orders (state); INSERT INTO orders VALUES ('idle')");
+  database.close();
+  const before = project.contents();
+  for (const name of [...Object.keys(openings), 'reader']) {
+    const { code, stderr } = await project.run('docs', `src/${name}.ts`);
+    const report =
+      name === 'reader' ? '' : `Blocked: src/${name}.ts:1 tried to write "my data.db".\n`;
+    expect([code, stderr, project.contents('docs')]).toEqual([0, report, before]);
+  }
 });

@@ -3,7 +3,6 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
-import sqlite from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
 import { modulePath } from '../../base/package-files.ts';
 import { near } from '../failure.ts';
@@ -11,8 +10,8 @@ import { withoutStubs } from './guard.ts';
 import { callBack, intercept, noteAttempt, type Replacement } from './guarded-calls.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
-/** What a function does with an argument. `opens` depends on the flags. */
-type Use = 'reads' | 'writes' | 'removes' | 'opens';
+/** What a function does with an argument. `opens` depends on the flags, and `inspects` reads a copy. */
+type Use = 'reads' | 'inspects' | 'writes' | 'removes' | 'opens';
 
 /** The functions of `node:fs` by the uses of their first arguments. Streams call `open` and `write`. */
 const fileFunctions: readonly (readonly [uses: readonly Use[], names: string])[] = [
@@ -66,8 +65,9 @@ export function guardFiles(): void {
   guardSqlite();
 }
 
-/** Lets the calls succeed that Node refuses for every open file. Node exports no class for handles, so this opens one. */
+/** Turns `fsync`, `fchmod` and similar calls into no-ops. The permission model refuses them even for a private file. */
 export async function guardOpenFiles(): Promise<void> {
+  // Node doesn't export the class `FileHandle`, so its prototype comes from an instance.
   const handle = await fs.promises.open(modulePath('index'));
   await handle.close();
   for (const name of [...flushingMethods, ...attributeMethods]) {
@@ -123,7 +123,7 @@ function redirected(file: unknown, use: Use): unknown {
       const isChanged = isRemoved(path) || (fs.existsSync(copy) && !statOf(path)?.isDirectory());
       return isChanged ? copy : file;
     }
-    if (!/^\/dev\/(?:null|stdout|stderr|tty)$/.test(path))
+    if (use !== 'inspects' && !/^\/dev\/(?:null|stdout|stderr|tty)$/.test(path))
       noteAttempt('file', `${use === 'removes' ? 'remove' : 'write'} "${near(path)}"`);
     makeCopy(path, copy, use);
     if (use === 'removes') removed.add(path);
@@ -171,11 +171,8 @@ function statOf(path: string): fs.Stats | undefined {
 
 /** SQLite opens its files without `node:fs`. */
 function guardSqlite(): void {
-  const database = (location: unknown) => {
-    if (location === ':memory:' || location === '') return location;
-    const isUri = typeof location === 'string' && location.startsWith('file:');
-    return redirected(isUri ? location.replace(/^file:(?:\/\/)?|\?.*/g, '') : location, 'writes');
-  };
+  // The first `import` of this module fixes its named exports, and `syncBuiltinESMExports` skips it. So don't import it.
+  const sqlite = process.getBuiltinModule('node:sqlite');
   for (const name of ['exec', 'prepare']) {
     intercept(sqlite.DatabaseSync.prototype, name, ([sql, ...rest], original) => {
       // Only these statements open another file.
@@ -186,7 +183,33 @@ function guardSqlite(): void {
     });
   }
   for (const name of ['Database', 'DatabaseSync']) {
-    intercept(sqlite, name, ([location, ...rest], make) => make(database(location), ...rest));
+    intercept(sqlite, name, ([location, ...rest], make) => {
+      const { readOnly } = (rest[0] ?? {}) as { readonly readOnly?: boolean };
+      // Even a reader may create files next to the database.
+      return make(redirectedDatabase(location, readOnly === true ? 'inspects' : 'writes'), ...rest);
+    });
   }
-  intercept(sqlite, 'backup', ([from, to, ...rest], backup) => backup(from, database(to), ...rest));
+  intercept(sqlite, 'backup', ([from, to, ...rest], backup) =>
+    backup(from, redirectedDatabase(to, 'writes'), ...rest),
+  );
+}
+
+/** Like {@link redirected}, but converts a URL or a URI to a path, because the permission model accepts only paths. */
+function redirectedDatabase(location: unknown, use: Use): unknown {
+  const name =
+    location instanceof Uint8Array
+      ? Buffer.from(location).toString()
+      : ((location as Partial<URL> | null)?.href ?? location);
+  if (typeof name !== 'string') return location;
+  const path = name.startsWith('file:') ? pathOfUri(name) : name;
+  return path === ':memory:' || path === '' ? path : redirected(path, use);
+}
+
+/** The database that a URI such as `file:data.db?cache=shared` names: https://sqlite.org/uri.html. */
+function pathOfUri(uri: string): string {
+  const url = new URL(uri);
+  if (url.searchParams.get('mode') === 'memory') return ':memory:';
+  // Unlike a URL, a URI of SQLite can be relative.
+  const path = uri.slice('file:'.length).replace(/[?#].*/, '');
+  return path.startsWith('/') ? fileURLToPath(url) : decodeURIComponent(path);
 }
