@@ -17,6 +17,8 @@ import {
 /** The last stage of a lesson, and a stage of another one. Both are questions. */
 const quorums = '#paxos?n=quorums-intersect.4';
 const orders = '#ping-pong?n=interleaving.2';
+/** A task that asks for two quorums. */
+const sets = '#paxos?n=quorums-intersect.1';
 
 const workKey = 'faultline-lab-work';
 
@@ -70,6 +72,53 @@ describe.skipIf(!hasBrowser)('a student’s progress', () => {
       'interleaving.2': ['6'],
     });
     expect(await school.locator('.cards a', { hasText: '✓ done' }).count()).toBe(1);
+  });
+
+  it('keeps half-built sets in a reload, and solved sets after Show me', async () => {
+    const page = await opened(sets);
+    for (const member of [1, 4, 5]) await box(page, member, 'A').click();
+    await page.reload();
+    for (const member of [1, 2, 3]) await box(page, member, 'B').click();
+    const solved = await workIn(page);
+    expect(solved).toContain('[["acceptor1","acceptor4","acceptor5"],');
+    await page.reload();
+    await showMe(page);
+    expect(await workIn(page)).toBe(solved);
+  });
+
+  it('keeps the steps of a solved task when another tab shows the solution', async () => {
+    const other = await opened('#ping-pong?n=interleaving.0');
+    const page = await opened('#ping-pong/together?t=0.0.1.2&n=interleaving.0');
+    await expect.poll(() => workIn(other)).toContain('"steps"');
+    const solved = await workIn(page);
+    await showMe(other);
+    await other.keyboard.press('End');
+    await other.locator('.go-on').waitFor();
+    expect(await workIn(other)).toBe(solved);
+  });
+
+  it('keeps a right answer when the student tries a wrong one', async () => {
+    const page = await opened(orders);
+    await answer(page, '6');
+    const solved = await workIn(page);
+    expect(solved).toContain('"isSolved":true');
+    await answer(page, '3');
+    await page.reload();
+    await showMe(page);
+    expect(await workIn(page)).toBe(solved);
+  });
+
+  it('takes a solved task from a file, although the browser has shown the solution', async () => {
+    const home = await opened(sets);
+    for (const member of [1, 4, 5]) await box(home, member, 'A').click();
+    for (const member of [1, 2, 3]) await box(home, member, 'B').click();
+    await fromMenu(home, 'All lessons');
+    const file = await saved(home, 'Save progress');
+    const school = await openedAnew(sets);
+    await showMe(school);
+    await fromMenu(school, 'All lessons');
+    await load(school, file, 'and your work in 1 lesson.');
+    expect(await workIn(school)).toBe(await workIn(home));
   });
 
   it('is read from the files of earlier versions', async () => {
@@ -142,6 +191,18 @@ describe.skipIf(!hasBrowser)('a student’s progress', () => {
 
 async function answer(page: Page, choice: string): Promise<void> {
   await page.locator('.choices button', { hasText: choice }).click();
+}
+
+function box(page: Page, member: number, quorum: string) {
+  return page.getByLabel(`acceptor${member} is in quorum ${quorum}`);
+}
+
+async function showMe(page: Page): Promise<void> {
+  await page.getByRole('button', { name: 'Show me' }).click();
+}
+
+function workIn(page: Page): Promise<string> {
+  return page.evaluate(`localStorage.getItem('${workKey}')`);
 }
 
 async function saved(page: Page, link: string): Promise<string> {

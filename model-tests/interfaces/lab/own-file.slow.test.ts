@@ -89,11 +89,36 @@ describe.skipIf(!hasBrowser)(
         'actions: { pong: () => {} }',
       );
       await page.locator('.notices').waitFor(built);
-      expect(await page.locator('.notices p').textContent()).toBe(
+      expect(await page.locator('.notices p').first().textContent()).toBe(
         'The new version allows only 2 of the 3 steps. Step 3 was "server receives pong from returner", but no pong is in flight to server.',
       );
       expect(await placeIn(page)).toBe('step 2 of 2');
       await clean(page, '.notices');
+    });
+
+    it('restores the steps when an edit is undone, even after a reload', async () => {
+      const page = await withSteps();
+      change("ping: { actions: ['pong'] }", 'ping: { actions: [] }');
+      await page.locator('.notices', { hasText: 'undo your edit' }).waitFor(built);
+      await page.reload();
+      await expect.poll(() => placeIn(page), built).toBe('step 2 of 2');
+      writeFileSync(ownFile, text);
+      await page.locator('.notices', { hasText: 'are back' }).waitFor(built);
+      expect(await placeIn(page)).toBe('step 3 of 3');
+    });
+
+    it('restores the steps as another branch if the reader has taken new ones', async () => {
+      const page = await withSteps();
+      change("stimuli: [{ type: 'serve' }]", "stimuli: [{ type: 'serve', isHard: true }]");
+      await page.locator('.notices', { hasText: 'none of the 3 steps' }).waitFor(built);
+      await page.locator('.action[data-label]').first().click();
+      change('stimuli: [', "stimuli: [{ type: 'serve' }, ");
+      await page.locator('.notices', { hasText: 'are back' }).waitFor(built);
+      expect(await placeIn(page)).toBe('step 1 of 1');
+      expect(await page.locator('#branches li').allTextContents()).toEqual([
+        expect.stringContaining('1 step'),
+        expect.stringContaining('3 steps'),
+      ]);
     });
 
     it('shows a version that arrives while the last one is still loading', async () => {

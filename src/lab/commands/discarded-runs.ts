@@ -35,7 +35,7 @@ function compareRuns(): void {
   const { shown, place } = before;
   // Steps are only added to a tree, so the same root means the same run.
   if (now?.session.nodes[0] === shown.session.nodes[0]) return;
-  // The file has a new version, and the old one can't be shown again.
+  // The file has a new version, and the old one can't be shown again. `followFile` keeps the steps.
   if (!specs.value.includes(shown.entry)) return;
   const isSameProtocol = now?.entry === shown.entry;
   if (isSameProtocol && containsRun(now.session, shown.session)) return;

@@ -1,4 +1,5 @@
 import { batch, computed, effect, signal, untracked } from '@preact/signals';
+import type { Protocol } from '../../protocol/protocol.ts';
 import type { StageWork } from '../../traces/lessons/read-homework.ts';
 import {
   isGoalReached,
@@ -8,6 +9,7 @@ import {
   stepsOfStage,
   storyProgress,
 } from '../../traces/lessons/follow-lesson.ts';
+import { isRightAnswer, lessonGrader } from '../../traces/lessons/grade-lesson.ts';
 import {
   compareLessons,
   storyParts,
@@ -255,9 +257,18 @@ function recordAttempt(place: LessonPlace): void {
   if (kind === 'do' || kind === 'sets') record(place, (work) => ({ attempts: work.attempts + 1 }));
 }
 
-/** Records what the reader does, for homework. */
+/** Records what the reader does, for homework. Once a stage is solved, the reader can explore it without changing the record. */
 export function record(place: LessonPlace, change: (work: StageWork) => Partial<StageWork>): void {
-  recordWork(place.lesson.id, place.stage, (work) => ({ ...work, ...change(work) }));
+  const protocol = open.peek()?.loaded.protocol;
+  recordWork(place.lesson.id, place.stage, (work) =>
+    protocol && isSolved(protocol, place, work) ? work : { ...work, ...change(work) },
+  );
+}
+
+/** A stored solution no longer counts if the lesson has changed, so this grades it. */
+function isSolved(protocol: Protocol, { lesson, stage }: LessonPlace, work: StageWork): boolean {
+  const grades = lessonGrader(protocol, lesson)({ [lesson.id]: { [stage]: work } });
+  return grades.some(({ result }) => result === 'solved');
 }
 
 /** Records the steps or the sets that complete a task. */
@@ -401,7 +412,9 @@ export function answerQuestion(text: string, isShown = false): void {
   // A previous demonstration has left the state that the question is about.
   if (refutation.value !== undefined) openStage(place.lesson, place.stage);
   given.value = { at: stageKey(place), text, isShown };
+  const isFound = !isShown && isRightAnswer(place.lesson.stages[place.stage]!, text);
   record(place, (work) => ({
+    ...(isFound && !work.isShown && { isSolved: true }),
     attempts: isShown ? work.attempts : work.attempts + 1,
     isShown: work.isShown || isShown,
     answers: [...(work.answers ?? []), text],

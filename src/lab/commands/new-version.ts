@@ -1,10 +1,12 @@
+import type { WrittenBranch } from '../session/branches.ts';
 import { inNewVersion } from '../session/new-version.ts';
 import { forgetTexts } from '../state/chart-files.ts';
 import { checking, lessonPlace, open, type OpenProtocol } from '../state/lab.ts';
 import { fileNews, type FileNews } from '../state/own-file.ts';
-import { alarm, problemOf, specs } from '../state/page.ts';
+import { alarm, keepInTab, problemOf, specs, tabValue } from '../state/page.ts';
 import { addressOf, loadSpec, loadSpecs } from '../state/spec-files.ts';
 import { startChecking } from './check-model.ts';
+import { stageKey } from './lesson.ts';
 import { showPlay } from './open.ts';
 import { stopPlaying } from './player.ts';
 import { comparing } from './steps.ts';
@@ -50,8 +52,15 @@ async function loadVersion(): Promise<void> {
     return;
   }
   const settings = { ...shown.settings, spec: entry.name };
-  const { notices, ...play } = inNewVersion(loaded.protocol, { ...shown, settings });
   const place = lessonPlace.value;
+  const cutKey = `cut ${entry.name} ${place ? stageKey(place) : ''}`;
+  const cutEarlier = JSON.parse(tabValue(cutKey) ?? '[]') as readonly WrittenBranch[];
+  const { notices, cut, ...play } = inNewVersion(
+    loaded.protocol,
+    { ...shown, settings },
+    cutEarlier,
+  );
+  keepInTab(cutKey, JSON.stringify(cut));
   const lesson = loaded.lessons.find(({ id }) => id === place?.lesson.id);
   const wasChecked = checking.value.kind === 'done' || checking.value.kind === 'running';
   specs.value = listed;

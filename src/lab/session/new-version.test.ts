@@ -123,7 +123,17 @@ describe('inNewVersion', () => {
       expect.stringMatching(
         `^The new version allows ${allowed} of the 6 steps. Step ${kept + 1} was`,
       ),
+      'To get these steps back, undo your edit and save the file.',
     ]);
     expect(next.notices[0]).toContain(`", but ${why}.`);
+  });
+
+  it('restores a branch that several versions have cut short', () => {
+    const shorter = inNewVersion(version({ callsMax: 1 }), played(...round, ...round));
+    const empty = inNewVersion(version({ caller: 'client' }), shorter, shorter.cut);
+    const next = inNewVersion(version(), empty, empty.cut);
+    expect(labelsOf(next.session)).toEqual([...round, ...round]);
+    expect([selectedNode(next.session).depth, shownTips(next.session).length]).toEqual([6, 1]);
+    expect(next.cut).toEqual([]);
   });
 });

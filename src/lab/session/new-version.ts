@@ -6,40 +6,63 @@ import type { Step, Effects } from '../../traces/simulation/step.ts';
 import { closedArrows, guardSurroundings } from './charts.ts';
 import { linkToRun, openLink } from '../../traces/files/trace-link.ts';
 import { selectedNode, tipOf, type Run } from '../../traces/simulation/run.ts';
-import type { Followed } from '../../traces/simulation/script.ts';
-import { cutNotices, followBranches, writtenBranches } from './branches.ts';
+import { follow, type Followed } from '../../traces/simulation/script.ts';
+import { cutNotices, followBranches, writtenBranches, type WrittenBranch } from './branches.ts';
 import { playOf, type Play } from './play.ts';
 
 /** A session in a new version of its protocol. */
 export interface Repeated extends Play {
   /** What could not be kept, in sentences. */
   readonly notices: readonly string[];
+  /** The branches that this version cuts short, in full. A later version may allow them again. */
+  readonly cut: readonly WrittenBranch[];
 }
 
 /**
  * Repeats the steps of all branches in a new version of the protocol, by their labels and as far as they are possible.
  *
  * @param before - The session with the old version.
+ * @param cutEarlier - The branches that earlier versions have cut short. Those that are possible again join the run.
  */
 export function inNewVersion(
   protocol: Protocol,
   { settings, session: before }: { readonly settings: Settings; readonly session: Run },
+  cutEarlier: readonly WrittenBranch[] = [],
 ): Repeated {
   const start = linkToRun(settings, { ...before, tip: 0, selected: 0 });
   const opened = openLink(protocol, start);
+  const isCut = ({ steps }: WrittenBranch) =>
+    follow(opened.session, { steps }).steps < steps.length;
+  const branches = writtenBranches(before);
+  const restored = cutEarlier.filter((branch) => !isCut(branch));
+  const cutNow = branches.filter((branch) => !branch.isDeleted && isCut(branch));
+  const { path, depth } = tipOf(before);
+  // The reader returns to the branch that was current, unless they have left it since.
+  const shown = branches.find(({ isCurrent }) => isCurrent);
+  const resumed = restored.find((branch) => branch.isCurrent && shown && continues(branch, shown));
+  const selected = selectedNode(before).depth;
   const { session, current, cutCount } = followBranches(
     opened.session,
-    writtenBranches(before),
-    selectedNode(before).depth,
+    [...branches, ...restored].map((branch) => ({
+      ...branch,
+      isCurrent: branch === (resumed ?? shown),
+    })),
+    selected === depth ? Infinity : selected,
   );
-  const { path, depth } = tipOf(before);
   const next = path[current.steps + 1]?.taken;
   const notices = [
     ...opened.problems.map(({ problem }) => problem),
     ...(next === undefined ? [] : [stopText(next, current, depth)]),
     ...cutNotices(cutCount),
+    ...(cutNow.length > 0 ? ['To get these steps back, undo your edit and save the file.'] : []),
+    ...(restored.length > 0 ? ['The steps that an earlier version cut short are back.'] : []),
   ];
-  return { ...playOf(opened.settings, session), notices };
+  const cut = [...cutEarlier.filter((branch) => !restored.includes(branch)), ...cutNow];
+  return { ...playOf(opened.settings, session), notices, cut };
+}
+
+function continues(branch: WrittenBranch, start: WrittenBranch): boolean {
+  return start.steps.every((step, index) => step === branch.steps[index]);
 }
 
 /** Says where and why a branch could not be continued. */

@@ -53,6 +53,16 @@ describe('merging work', () => {
     expect(mergeWork(once, file)).toEqual(once);
   });
 
+  it.each([
+    [{ steps: ['mine'] }, { steps: ['shown'] }],
+    [{ sets: [['mine'], []] }, { sets: [['shown'], []] }],
+    [{ answers: ['right'], isSolved: true }, { answers: ['right'] }],
+  ] as const)('prefers the solution %j to one that was shown', (mine, other) => {
+    const solved = { one: { 0: { attempts: 1, hints: 0, isShown: false, ...mine } } };
+    const shown = { one: { 0: { attempts: 1, hints: 0, isShown: true, ...other } } };
+    expect([mergeWork(shown, solved), mergeWork(solved, shown)]).toEqual([solved, solved]);
+  });
+
   it('keeps a solution that only one side has', () => {
     const begun = { one: { 0: { attempts: 2, hints: 0, isShown: false } } };
     const solved = { one: { 0: { attempts: 1, hints: 1, isShown: false, steps: ['a'] } } };

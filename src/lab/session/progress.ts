@@ -38,8 +38,8 @@ async function readHomework(file: unknown): Promise<Homework> {
 }
 
 /**
- * Adds the work of a file to that of the browser. If both have different answers or solutions for a stage, those of the
- * browser count as the later ones. Adding the same file again changes nothing.
+ * Adds the work of a file to that of the browser. A stage that either side has solved stays solved, with that side's
+ * solution. Otherwise, the work of the browser counts as the later one. Adding the same file again changes nothing.
  */
 export function mergeWork(own: LessonWork, loaded: LessonWork): LessonWork {
   return mergeRecords(own, loaded, (one, other) => mergeRecords(one, other, mergeStage));
@@ -58,14 +58,20 @@ function mergeRecords<Value>(
 
 function mergeStage(own: StageWork, loaded: StageWork): StageWork {
   const answers = mergeAnswers(own.answers ?? [], loaded.answers ?? []);
+  const solved = [own, loaded].find(hasOwnSolution);
   return {
     ...loaded,
     ...own,
+    ...solved,
     attempts: Math.max(own.attempts, loaded.attempts),
     hints: Math.max(own.hints, loaded.hints),
-    isShown: own.isShown || loaded.isShown,
+    isShown: solved === undefined && (own.isShown || loaded.isShown),
     ...(answers.length > 0 && { answers }),
   };
+}
+
+function hasOwnSolution({ isShown, isSolved, steps, sets }: StageWork): boolean {
+  return !isShown && (isSolved ?? steps ?? sets) !== undefined;
 }
 
 function mergeAnswers(own: readonly string[], loaded: readonly string[]): readonly string[] {
@@ -98,10 +104,11 @@ export function readStoredWork(text: string): {
 /** The schema of homework checks the same, but is too large for the front page. */
 function isStageWork(work: unknown): boolean {
   if (!isRecord(work)) return false;
-  const { attempts, hints, isShown, answers = [], steps = [], sets = [] } = work;
+  const { attempts, hints, isShown, isSolved = true, answers = [], steps = [], sets = [] } = work;
   return (
     [attempts, hints].every((count) => Number.isSafeInteger(count) && Number(count) >= 0) &&
     typeof isShown === 'boolean' &&
+    isSolved === true &&
     isTexts(answers) &&
     isTexts(steps) &&
     Array.isArray(sets) &&

@@ -91,6 +91,24 @@ export function storeValue(name: string, value: string | undefined): boolean {
   }
 }
 
+/** A value that this tab has kept; undefined if there is none or storage is blocked. */
+export function tabValue(name: string): string | undefined {
+  try {
+    return sessionStorage.getItem(prefix + name) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Keeps a value across reloads of this tab until it is closed. */
+export function keepInTab(name: string, value: string): void {
+  try {
+    sessionStorage.setItem(prefix + name, value);
+  } catch {
+    // Storage is full or blocked, so a reload loses the value.
+  }
+}
+
 /** Applies the stored color scheme. Without one, the page follows the system. */
 export function applyTheme(): void {
   try {

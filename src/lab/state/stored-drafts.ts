@@ -3,7 +3,7 @@
  * on that name. So tabs never overwrite each other's drafts, and the draft of a closed tab is free for the next one.
  */
 import { parsedObject } from '../session/progress.ts';
-import { storedNames, storedValue, storeValue } from './page.ts';
+import { keepInTab, storedNames, storedValue, storeValue, tabValue } from './page.ts';
 
 /** An unsaved text. */
 export interface StoredDraft {
@@ -16,7 +16,7 @@ export interface StoredDraft {
 
 const prefix = 'draft-';
 /** Where a tab remembers the name of its draft during a reload. */
-const tabKey = 'faultline-lab-draft';
+const tabKey = 'draft';
 
 /** The name of this tab's draft, once it holds the lock. */
 let ownName: string | undefined;
@@ -29,11 +29,11 @@ export function hasStoredDrafts(): boolean {
 /** Takes a draft of a file that no other tab is editing: this tab's own before a reload, or else the newest. */
 export async function claimDraft(path: string): Promise<StoredDraft | undefined> {
   if (ownName !== undefined) return draftNamed(ownName);
-  const names = [nameBeforeReload(), ...storedNames(prefix).toSorted().toReversed()];
+  const names = [tabValue(tabKey) ?? '', ...storedNames(prefix).toSorted().toReversed()];
   for (const name of names) {
     if (draftNamed(name)?.path !== path || !(await tryLock(name))) continue;
     ownName = name;
-    rememberName(name);
+    keepInTab(tabKey, name);
     return draftNamed(name);
   }
   return undefined;
@@ -45,7 +45,7 @@ export function storeDraft(draft: StoredDraft | undefined): boolean {
     if (draft === undefined) return true;
     ownName = `${prefix}${Date.now()}-${crypto.randomUUID()}`;
     void tryLock(ownName);
-    rememberName(ownName);
+    keepInTab(tabKey, ownName);
   }
   return storeValue(ownName, draft && JSON.stringify(draft));
 }
@@ -66,20 +66,4 @@ function tryLock(name: string): Promise<boolean> {
       })
       .catch(() => resolve(false));
   });
-}
-
-function nameBeforeReload(): string {
-  try {
-    return sessionStorage.getItem(tabKey) ?? '';
-  } catch {
-    return '';
-  }
-}
-
-function rememberName(name: string): void {
-  try {
-    sessionStorage.setItem(tabKey, name);
-  } catch {
-    // After a reload, the tab then takes the newest free draft.
-  }
 }

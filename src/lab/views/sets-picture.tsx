@@ -4,6 +4,7 @@ import { setHues, setsDrawing } from '../../report/pictures/network/sets-drawing
 import { pictureElement } from '../../report/pictures/svg.ts';
 import { recordSolution, stageKey } from '../commands/lesson.ts';
 import type { LessonPlace } from '../state/lab.ts';
+import { keepInTab, tabValue } from '../state/page.ts';
 import { FittedPicture, PictureView } from './picture.tsx';
 
 /** The members of the two sets, and their stage. */
@@ -20,12 +21,16 @@ const places = [
 
 /** The sets as the reader has arranged them. */
 export function setsAt(place: LessonPlace): Sets {
-  return sorted.value.at === stageKey(place) ? sorted.value.sets : [[], []];
+  if (sorted.value.at === stageKey(place)) return sorted.value.sets;
+  return JSON.parse(tabValue(`sets ${stageKey(place)}`) ?? '[[],[]]') as Sets;
 }
 
-/** Arranges the sets of a stage. */
-export function arrangeSets(place: LessonPlace, sets: Sets): void {
+/** Arranges the sets of a stage. A solution goes into the homework, and unfinished sets survive a reload. */
+export function arrangeSets(place: LessonPlace, stage: SetsStage, sets: Sets): void {
+  const isSolution = stage.goal(...sets);
+  keepInTab(`sets ${stageKey(place)}`, JSON.stringify(isSolution ? [[], []] : sets));
   sorted.value = { at: stageKey(place), sets };
+  if (isSolution) recordSolution(place, { sets });
 }
 
 interface SetsPictureProps {
@@ -42,9 +47,7 @@ export function SetsPicture({ place, stage }: SetsPictureProps) {
         known === member ? isIn[index] === true : set.includes(known),
       ),
     );
-    const next: Sets = [one ?? [], other ?? []];
-    arrangeSets(place, next);
-    if (stage.goal(...next)) recordSolution(place, { sets: next });
+    arrangeSets(place, stage, [one ?? [], other ?? []]);
   };
   const isIn = (member: string) => sets.map((set) => set.includes(member));
   const named = stage.names.map((name, index) => ({ name, members: sets[index] ?? [] }));

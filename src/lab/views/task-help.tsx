@@ -5,17 +5,10 @@ import type { SetsStage } from '../../traces/lessons/lesson.ts';
 import { briefActionSentence } from '../../report/step-words.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { focusPane } from '../commands/keyboard.ts';
-import {
-  beginStage,
-  inWordsOfLesson,
-  nameOfMove,
-  record,
-  recordSolution,
-  stageKey,
-} from '../commands/lesson.ts';
+import { beginStage, inWordsOfLesson, nameOfMove, record, stageKey } from '../commands/lesson.ts';
 import { hintAtMove, hopelessMove, moveHint, showSolution, takeBack } from '../commands/tutor.ts';
 import { isTask } from '../session/lessons.ts';
-import { currentPlace, type LessonPlace } from '../state/lab.ts';
+import { currentPlace } from '../state/lab.ts';
 import { GlossaryText, isStageOver } from './lesson-text.tsx';
 import { scrollToShow } from './pane.tsx';
 import { arrangeSets } from './sets-picture.tsx';
@@ -42,12 +35,13 @@ export function TaskHelp({ goal }: { readonly goal?: string }) {
     record(place, ({ hints }) => ({ hints: hints + 1 }));
     if (!isHopeless) presses.value = { at: stageKey(place), count: count + 1 };
     if (stage.kind === 'do' && (isHopeless || count >= stage.hints.length)) hintAtMove();
-    if (stage.kind === 'sets' && count > stage.hints.length) solveSets(place, stage);
+    if (stage.kind === 'sets' && count > stage.hints.length)
+      arrangeSets(place, stage, stage.solution);
   };
   const show = () => {
     record(place, () => ({ isShown: true }));
     if (stage.kind === 'do') showSolution();
-    else solveSets(place, stage);
+    else arrangeSets(place, stage, stage.solution);
   };
   const words = stage.hints[count - 1];
   const text = stage.kind === 'do' ? (moveHintText() ?? words) : (words ?? setsHint(stage, count));
@@ -103,11 +97,6 @@ function moveHintText(): ComponentChildren {
 function setsHint({ names, solution }: SetsStage, count: number): string | undefined {
   const sets = names.map((name, index) => `${name}: ${solution[index]?.join(', ')}`);
   return count === 0 ? undefined : `${sets.join('; ')}. Press Hint again to choose them.`;
-}
-
-function solveSets(place: LessonPlace, { solution }: SetsStage): void {
-  arrangeSets(place, solution);
-  recordSolution(place, { sets: solution });
 }
 
 /** Says that the goal is out of reach, names the move that decided it, and offers to take it back. */

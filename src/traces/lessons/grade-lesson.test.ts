@@ -75,10 +75,14 @@ describe('lessonGrader', () => {
     expect(resultsOf({ 3: { ...work, answers: ['never'] } }).at(-1)).toBe('solved');
   });
 
+  it('accepts a right answer that wrong ones follow', () => {
+    expect(resultsOf({ 3: { ...work, answers: ['no', 'yes'] } }).at(-1)).toBe('solved');
+  });
+
   it('reports missing answers, wrong ones and shown solutions', () => {
     expect(resultsOf({})).toEqual(['open', 'open', 'open']);
     const shown = { ...work, isShown: true };
-    const wrong = { ...work, answers: ['no', 'yes'] };
+    const wrong = { ...work, answers: ['yes'] };
     expect(resultsOf({ 0: { ...shown, steps: solution }, 1: shown, 3: wrong })).toEqual([
       ...['shown', 'shown', 'wrong'],
     ]);

@@ -9,7 +9,7 @@ import type { AskStage, DoStage, ForeseeStage, Lesson, SetsStage, Stage } from '
  *
  * - `solved`: by the student, perhaps after hints.
  * - `shown`: the lab has shown the solution.
- * - `wrong`: the last answer is wrong.
+ * - `wrong`: all answers are wrong.
  * - `open`: there is no answer.
  * - `invalid`: the saved steps don't complete the task. Either the file isn't genuine, or the protocol has changed.
  */
@@ -50,9 +50,9 @@ export function lessonGrader(
         return isCompletedBy(index, work.steps) ? solved : 'invalid';
       case 'ask':
       case 'foresee': {
-        const last = work.answers?.at(-1);
-        if (last === undefined) return work.isShown ? 'shown' : 'open';
-        return isRightAnswer(stage, last) ? solved : 'wrong';
+        const { answers = [] } = work;
+        if (answers.length === 0) return work.isShown ? 'shown' : 'open';
+        return answers.some((text) => isRightAnswer(stage, text)) ? solved : 'wrong';
       }
       case 'sets': {
         const [one, other] = work.sets ?? [];
