@@ -210,13 +210,12 @@ it('guards the files that the TypeDoc plugin loads', async () => {
   expect(project.read('api.json')).toContain('The statechart of lamp');
 });
 
-describe('docs of one named file', () => {
+describe('docs of one named machine', () => {
   const top = `${imports}writeFileSync('orders.json', '[]');\nexecSync('touch by-shell');\n`;
   const project = scratchProject({
     ...data,
     'src/lamp.ts': `${top}// Not made with defineProtocol.\nexport const lamp = ${chart('lamp')};`,
-    'src/lock.ts': `${top}import { defineProtocol, role } from 'faultline';
-      export const lock = defineProtocol({ id: 'lock', roles: () => ({ one: role(${chart('one')}) }) });`,
+    'src/lock.ts': `${top}/** See defineProtocol. */\nexport const lock = ${chart('lock')};`,
   });
   const before = project.contents();
 

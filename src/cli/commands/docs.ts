@@ -15,7 +15,7 @@ import { guard, onCommandFiles } from '../load/guard.ts';
 import { bundledNames, type FoundSpec } from '../load/specs.ts';
 import { withCharts } from '../project/chart-sections.ts';
 import { checkApart, argvFor } from '../project/check-project.ts';
-import { docsSources, sameId, type DocsSources } from '../project/docs-sources.ts';
+import { docsSources, isOneProtocol, sameId, type DocsSources } from '../project/docs-sources.ts';
 import {
   documentMachines,
   pagesOfFiles,
@@ -35,10 +35,10 @@ import { documentInOrder, withChecks, type Wanted } from './docs-protocols.ts';
  */
 const defaultLimits = { statesMax: 200_000, mutationStatesMax: 5_000_000, search: 'auto' } as const;
 
-/** `faultline docs`. It loads all of the user's files in a guarded process. */
+/** `faultline docs`. */
 export const docsCommand: CommandRun<DocsInput> = (given) => {
   const isBundled = given.arguments.every((name) => bundledNames().includes(name));
-  if (guard.isOn || (isBundled && given.options.events === undefined)) return document(given);
+  if (guard.isOn || isBundled || isOneProtocol(given.arguments)) return document(given);
   return runGuardedCommand(given.argv, 'project');
 };
 

@@ -113,12 +113,19 @@ export function sameId(first: string, second: string, id: string): FaultlineErro
   );
 }
 
+/** Whether the arguments are a single protocol. Its file then runs without the guard, as for `check`. */
+export function isOneProtocol([name = '', ...others]: readonly string[]): boolean {
+  return others.length === 0 && !isFolderOrGlob(name, bundledNames()) && mayBeProtocol(name);
+}
+
+const comment = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?\*\/)/g;
+
 function mayBeProtocol(name: string): boolean {
   const { path } = splitSpec(name);
   // A bundled spec is no file, and `findSpec` suggests a name for a missing one.
   return (
     !existsSync(path) ||
     bundledNames().includes(name) ||
-    /\bdefineProtocol\b/.test(decodeText(readFileSync(path)))
+    /\bdefineProtocol\b/.test(decodeText(readFileSync(path)).replaceAll(comment, ''))
   );
 }
