@@ -377,8 +377,15 @@ function assignments({ cut }: Glyphs): Notation {
 function sentTypeTexts(_: unknown, step?: TakenStep): readonly string[] {
   const { sent = [], lost = [] } = step?.traffic ?? {};
   const leaving = sent.filter((message) => message.copyOf === undefined && !lost.includes(message));
-  const types = new Set(leaving.map(({ envelope }) => envelope.type));
-  return types.size === 0 ? [] : [`sends ${[...types].join(', ')}`];
+  const envelopes = leaving.map(({ envelope }) => envelope);
+  const types = [...groupedBy(envelopes, ({ type }) => type)].map(([type, same]) => {
+    // A broadcast counts once.
+    const count = Math.max(
+      ...[...groupedBy(same, ({ to }) => to).values()].map(({ length }) => length),
+    );
+    return count === 1 ? type : `${type} (${count} times)`;
+  });
+  return types.length === 0 ? [] : [`sends ${types.join(', ')}`];
 }
 
 /** Longer values would hide short ones. */

@@ -7,7 +7,7 @@ import { nothingInside } from '../../engine/explore/stored-checks.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
 import { SpecError, traceAlong, type Trace } from '../../engine/verdict/trace.ts';
 import type { VisitedParts } from '../../traces/logs/coverage-record.ts';
-import { messagesIn } from '../../traces/simulation/traffic.ts';
+import { messagesIn, trafficKey } from '../../traces/simulation/traffic.ts';
 import { plainPalette } from '../../report/text-layout.ts';
 import { traceText } from '../../api/reports.ts';
 import { ChosenRuns, type FoundInRun } from '../../searches/walks/chosen-runs.ts';
@@ -331,11 +331,14 @@ function withEverySend(trace: Trace, taken: readonly RunStep[]): Trace {
     const { process, step: local } = taken[at]!;
     // A crash or a partition may keep a message from leaving, which the diagram shows by itself.
     if (local === undefined || step.action.kind === 'crash' || step.state.partition) return step;
-    const shown = messagesIn(step.changes, 'sent');
-    const unseen = local.emissions
-      .map(({ event }) => ({ ...event, from: process!.declaration.id }) as Envelope)
-      .filter(({ type, to }) => to && !shown.some((one) => one.type === type && one.to === to))
-      .map((message) => ({ kind: 'sent' as const, message }));
+    const shown = messagesIn(step.changes, 'sent').map(trafficKey);
+    const unseen = local.emissions.flatMap(({ event }) => {
+      if (!('to' in event)) return [];
+      const message = { ...event, from: process!.declaration.id } as Envelope;
+      const index = shown.indexOf(trafficKey(message));
+      if (index >= 0) shown.splice(index, 1);
+      return index < 0 ? { kind: 'sent' as const, message } : [];
+    });
     return { ...step, changes: [...step.changes, ...unseen] };
   });
   return { ...trace, steps };

@@ -66,8 +66,8 @@ export function adapt<Input = any, Saved = any>(
   return {
     start: (input) => {
       life?.code.stop();
-      const isRestart = (input as { recovered?: unknown } | undefined)?.recovered !== undefined;
-      life = new Life(isRestart ? life : undefined, options);
+      const recovered = (input as { recovered?: object } | undefined)?.recovered;
+      life = new Life(recovered === undefined ? undefined : life, recovered, options);
       life.start((host) => create(input as Input, host as Host<Saved>));
     },
     receive: (event) => life!.receive(event),
@@ -78,6 +78,8 @@ export function adapt<Input = any, Saved = any>(
   };
 }
 
+type Fields = Readonly<Record<string, unknown>>;
+
 /** A process from a start to the next crash. */
 class Life {
   readonly code: HostedCode;
@@ -85,6 +87,10 @@ class Life {
   /** As JSON. */
   #disk: string | undefined;
   readonly #diskAtStart: string | undefined;
+  /** The chart's durable data, if this is a restart. */
+  readonly #recovered: object | undefined;
+  /** The chart's context after its first start. Its values need not be saved. */
+  #firstContext: Fields | undefined;
   readonly #sent: EventData[] = [];
   #process: HostedProcess | undefined;
   readonly #scope: TestScope | undefined;
@@ -92,7 +98,11 @@ class Life {
   #passed: ExpectedStep | undefined;
 
   /** @param before - Leaves its disk and its clock to this one. */
-  constructor(before: Life | undefined, { delays = {} }: AdaptOptions) {
+  constructor(
+    before: Life | undefined,
+    recovered: object | undefined,
+    { delays = {} }: AdaptOptions,
+  ) {
     const handler = currentHandler();
     const handlers = handler?.owner;
     // With `processPaths`, the caller runs the test.
@@ -107,6 +117,8 @@ class Life {
     this.#scope = handlers?.scope;
     this.#disk = before === undefined ? undefined : before.#disk;
     this.#diskAtStart = this.#disk;
+    this.#recovered = recovered;
+    this.#firstContext = before === undefined ? undefined : before.#firstContext;
   }
 
   start(create: (host: Host) => HostedProcess | Promise<HostedProcess>): void {
@@ -193,24 +205,26 @@ class Life {
 
   /** Reports all differences of a step together, because the first is often only a symptom. */
   #judge(step: ExpectedStep): void | Promise<void> {
+    if (this.#recovered === undefined) this.#firstContext ??= step.state!.context as Fields;
     const timers = findError(() => this.timers.compare(step));
     const data = findError(() => this.#compareData(step));
     if (timers && data) addToMessage(timers, `\n${data.message}`);
     const error = timers ?? data;
-    if (error) throw this.#afterRestart(step, error) ?? error;
+    if (error) throw this.#blamingDisk(error);
     this.#sent.length = 0;
     return this.#process!.look?.(step) as void | Promise<void>;
   }
 
-  /** A difference at a restart mostly comes from the disk, whatever its symptom is. */
-  #afterRestart({ cause }: ExpectedStep, error: Error): Error | undefined {
-    const input = cause.kind === 'start' ? cause.input : undefined;
-    const { recovered } = (input ?? {}) as { readonly recovered?: unknown };
-    if (recovered === undefined) return undefined;
+  /** If the process has restarted from other data than the chart, that is the likely cause of any later difference. */
+  #blamingDisk(error: Error): Error {
+    const recovered = copyJson(this.#recovered ?? {});
+    const saved = { ...this.#firstContext, ...(JSON.parse(this.#diskAtStart ?? '{}') as Fields) };
+    if (Object.entries(recovered).every(([name, value]) => isAlike(saved[name], value)))
+      return error;
     const disk =
       this.#diskAtStart === undefined ? 'an empty disk' : `the disk ${this.#diskAtStart}`;
     return new Error(
-      `It restarts from ${disk}, and the chart from its durable data ${JSON.stringify(recovered)}. If the disk lacks some of that, an earlier step didn't save it.\n${error.message}`,
+      `It has restarted from ${disk}, and the chart from its durable data ${JSON.stringify(recovered)}. If the disk lacks some of that, an earlier step didn't save it.\n${error.message}`,
       { cause: error },
     );
   }
@@ -232,7 +246,7 @@ class Life {
     const { fields } = this.#process;
     if (typeof fields === 'function')
       throw new TypeError('"fields" is a method.\n  Fix: write get fields() { … }.');
-    const context = step.state!.context as Readonly<Record<string, unknown>>;
+    const context = step.state!.context as Fields;
     for (const [name, value] of Object.entries<unknown>({ ...fields })) {
       if (value !== context[name]) deepStrictEqual({ [name]: value }, { [name]: context[name] });
     }
