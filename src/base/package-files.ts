@@ -34,6 +34,7 @@ export const addressedModules = [
   'cli/lab/rebuild',
   'cli/load/own-xstate',
   'cli/load/partial-load',
+  'cli/load/watched-xstate',
   'cli/pool/worker',
   'cli/project/check-worker',
   'cli/load/project/read-worker',

@@ -16,7 +16,6 @@ import { showsWitness } from '../protocol/property-scopes.ts';
 import { untriedIn } from '../protocol/untried-faults.ts';
 import { isImpossibleName, unlessImpossible, type AuditedOutcome } from './audit-outcome.ts';
 import { isDeclared } from './declared-bounds.ts';
-import { takesNoStep } from './machine/findings.ts';
 import { fixedSourcesOf } from './machine/machine-policy.ts';
 import { boundOfferOf } from './offer.ts';
 import { ledgerOf, scopeOfSearch } from './outcome-entries.ts';
@@ -237,7 +236,7 @@ function verdictOnMachine(
   const isRefuted = ofProperties === 'violated' && worstViolation(outcome)?.trace !== undefined;
   if (isRefuted || findings.some(({ severity }) => severity === 'error')) return 'violated';
   const isStoppedAtStart =
-    distinctStates === 1 && (!measureCoverage().complete || takesNoStep(machine));
+    machine.takesNoStep === true || (distinctStates === 1 && !measureCoverage().complete);
   if (isStoppedAtStart || findings.some(({ kind }) => kind === 'notExplored')) return 'unknown';
   const isPassed = ending === 'statesMax' || ofProperties.startsWith('holds');
   if (!isPassed) return ofProperties;

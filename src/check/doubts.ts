@@ -119,7 +119,7 @@ export function doubtsAboutWalks(result: WalkResult): readonly Doubt[] {
   const mayFail = allFaultKinds.some((kind) => (budgetOf(model, kind)?.max ?? 0) !== 0);
   const undecided = properties.filter((one) => one.verdict === 'unknown');
   return [
-    ...(properties.length === 0 ? [noProperties(result)] : []),
+    ...(properties.length === 0 && result.findings === undefined ? [noProperties(result)] : []),
     ...(mayFail && faultSteps === 0 ? [{ kind: 'no fault' } as const] : []),
     ...audited,
     ...about(

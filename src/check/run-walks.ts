@@ -35,6 +35,8 @@ import { assumptions, ofTime, type Doubt } from './doubts.ts';
 import { withPauses } from './given-options.ts';
 import { skippingHardHistories, unlessSkipping, whySkipping } from './hard-histories.ts';
 import { watchingVariables, type Abilities } from './plan.ts';
+import type { MachineFinding } from './machine/finding.ts';
+import { judgeWalkedMachine } from './machine/walked-machine.ts';
 import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { CheckOutcome } from './result.ts';
 import { WalkedModel } from '../searches/walks/walked-model.ts';
@@ -53,7 +55,8 @@ export interface WalkResult {
   readonly model: Model;
   /**
    * The overall verdict, in which declared violations don't count. `unknown` if there are properties, but the walks
-   * took no step or could judge none, or if a `linearizable` monitor has reached its limit.
+   * took no step or could judge none, or if a `linearizable` monitor has reached its limit. A single machine is
+   * `violated` if it has an error, and `unknown` if it takes no transition.
    */
   readonly verdict: 'violated' | 'no violation found' | 'unknown';
   readonly properties: readonly WalkedProperty[];
@@ -73,6 +76,8 @@ export interface WalkResult {
   readonly ending: 'complete' | 'stopped' | 'interrupted';
   /** Statistics on the faults, stimuli and time in the runs. Present if the model has programs or connections. */
   readonly live?: LiveFigures;
+  /** For a single machine: its errors, and a warning if its types could not be read. */
+  readonly findings?: readonly MachineFinding[];
   /**
    * The doubts that the audits of the spec have raised. `doubtsAboutWalks` adds those that follow from the result.
    * @internal
@@ -290,7 +295,8 @@ class WalkRun {
   /** The results of the walks so far, with the data that the audits need. */
   outcome(): WalkOutcome {
     const { model, names, system } = this.#walked;
-    const result = this.#result();
+    const walked = this.#result();
+    const result = { ...walked, ...judgeWalkedMachine(system, walked.verdict) };
     return {
       result,
       model,

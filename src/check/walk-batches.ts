@@ -58,7 +58,8 @@ export async function walkInBatches(
   abilities: Variables,
   pool?: JobPool<WalkOptions>,
 ): Promise<WalkResult> {
-  if ((options.walks ?? firstBatchWalks) <= firstBatchWalks)
+  // Workers don't walk a single machine, so batches would gain nothing.
+  if ((options.walks ?? firstBatchWalks) <= firstBatchWalks || model.protocol.machine !== undefined)
     return runWalks(model, options, abilities);
   const actions = new Set<string>();
   let total: WalkResult | undefined;

@@ -161,7 +161,8 @@ describe('a file with a machine', () => {
 
   it('gets generated arguments if a function makes the machine', async () => {
     const { code, says } = await check('options.ts');
-    expect([code, says]).toEqual([0, expect.stringContaining('Made with make({"size":')]);
+    // With the generated size, the guard lets the machine take no step.
+    expect([code, says]).toEqual([3, expect.stringContaining('Made with make({"size":')]);
   });
 
   it.each([
@@ -199,8 +200,8 @@ describe('a file that can be loaded only in part', () => {
 
   it.each([
     ['guard.ts', 3, 'not explored: go in a: uses isAllowed, which is not available in a check'],
-    ['action.ts', 0, 'may throw on go'],
-    ['constant.ts', 0, 'not reached without what could not be loaded: b'],
+    ['action.ts', 3, 'may throw on go'],
+    ['constant.ts', 3, 'not reached without what could not be loaded: b'],
     ['typo.ts', 2, '"xstate" has no export "asign"'],
     ['states.ts', 2, 'Could not resolve "states"'],
   ])('has no certain result that depends on a stub: %s', async (file, expected, text) => {
@@ -212,7 +213,7 @@ describe('a file that can be loaded only in part', () => {
 it('checks a machine whose first context is drawn when it loads, and says so', async () => {
   const { code, says } = await check('drawn.ts');
   const reason = 'not reached while the code of the first context always returned the same: b';
-  expect([code, says]).toEqual([0, expect.stringContaining(reason)]);
+  expect([code, says]).toEqual([3, expect.stringContaining(reason)]);
 });
 
 it('generates a key that a protocol needs to load, and says so', async () => {

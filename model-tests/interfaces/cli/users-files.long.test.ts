@@ -34,14 +34,65 @@ describe('A single machine', () => {
     expect((await project.run('check', 'order.ts')).code).not.toBe(1);
   });
 
-  it("says if its types can't be read", async () => {
-    const { stdout } = await scratchProject({
-      'order.ts': order(`method: 'a'`),
+  const withTypeScript7 = (source: string) =>
+    scratchProject({
+      'order.ts': source,
       'node_modules/typescript/package.json': '{ "name": "typescript", "version": "7.0.2" }',
-    }).run('check', 'order.ts');
+    });
+  const renaming = (create: string, fields: string) => `
+    import { assign, createMachine, setup } from 'xstate';
+    const declared = { types: {} as { events: { type: 'rename'; name: string } } };
+    export const order = ${create}({ ${fields}, on: { rename: { actions: assign({ name: ({ event }) => event.name }) } } });`;
+
+  it.each([
+    ['check', order(`method: 'a'`)],
+    ['walk', order(`method: 'a'`)],
+    ['check', renaming('setup(declared).extend({}).createMachine', 'context: {}')],
+    ['check', renaming('createMachine', '...declared')],
+  ])("lets %s say if its types can't be read, case %#", async (command, source) => {
+    const { stdout } = await withTypeScript7(source).run(command, 'order.ts');
     expect(flat(stdout)).toMatch(
       /the types could not be read.*Fix: run npm install --save-dev @typescript\/typescript6/,
     );
+  });
+
+  it.each([
+    ['createMachine', 'context: { prototypes: [] }'],
+    ['setup({}).createMachine', 'context: { types: [] }'],
+  ])('needs no compiler without types: %s with %s', async (create, fields) => {
+    const { code, stdout } = await withTypeScript7(renaming(create, fields)).run(
+      'check',
+      'order.ts',
+    );
+    expect([code, stdout]).toEqual([0, expect.not.stringContaining('could not be read')]);
+  });
+
+  it.each([
+    ['pay(method=z)', order(`method: 'a' | 'z'`)],
+    [
+      'add',
+      `import { assign, createMachine } from 'xstate';
+      export const order = createMachine({ context: { count: 0 }, on: { add: {
+        actions: assign({ count: ({ context }) => (context.count < 30 ? context.count + 1 : context.total.value) }) } } });`,
+    ],
+  ])('fails its walks if it throws on %s', async (event, source) => {
+    const { code, stdout } = await scratchProject({ 'order.ts': source }).run('walk', 'order.ts');
+    expect([code, flat(stdout)]).toEqual([1, expect.stringContaining(`throws on ${event}:`)]);
+  });
+
+  it.each([
+    `on: { open: closed }`,
+    `after: { 100: closed }`,
+    `invoke: { src: fromPromise(async () => 1), onDone: closed }`,
+  ])('is unknown to check and walk if its only transition is guarded: %s', async (transition) => {
+    const project = scratchProject({
+      'gate.js': `import { createMachine, fromPromise } from 'xstate';
+        const closed = { guard: ({ context }) => context.isFree, target: 'open' };
+        export const gate = createMachine({ context: { isFree: false }, initial: 'shut',
+          states: { shut: { ${transition} }, open: { type: 'final' } } });`,
+    });
+    expect((await project.run('check', 'gate.js')).code).toBe(3);
+    expect((await project.run('walk', 'gate.js')).code).toBe(3);
   });
 
   it.each([
@@ -73,6 +124,18 @@ describe("A user's file", () => {
       pathToFileURL(project.at(path)),
     );
     expect((await project.run('check', 'lamp.js')).stderr).toContain(`found ${urls.join(' ')}`);
+  });
+
+  it.each([
+    `const { resolve, url } = import.meta; console.log(resolve('./data.json'), url);`,
+    `const show = (meta) => console.log(meta.resolve('./data.json'), meta.url); show(import.meta);`,
+  ])('has its own import.meta in %s', async (code) => {
+    const project = scratchProject({
+      'lib/places.js': code,
+      'lamp.js': `import './lib/places.js'; ${lampMachine('lamp')}`,
+    });
+    const urls = ['lib/data.json', 'lib/places.js'].map((path) => pathToFileURL(project.at(path)));
+    expect((await project.run('check', 'lamp.js')).stderr).toContain(urls.join(' '));
   });
 });
 

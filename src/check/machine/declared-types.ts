@@ -1,4 +1,17 @@
+import type { AnyStateMachine } from 'xstate';
+import { isMachine } from '../../engine/xstate.ts';
 import type { MachineTypes } from '../../protocol/machine.ts';
+
+/**
+ * Whether a machine in a user's file, or a machine among its `actors`, was given `types`. Only then is the TypeScript
+ * compiler worth its seconds. `watched-xstate.ts` marks the machines of a `setup` with `types` by `schemas`.
+ */
+export function declaresTypes(chart: AnyStateMachine): boolean {
+  const children = Object.values<unknown>(chart.implementations.actors).filter(isMachine);
+  return [chart, ...children].some(
+    ({ config, schemas }) => 'types' in config || schemas !== undefined,
+  );
+}
 
 /** The types of a machine, as the TypeScript compiler reports them. A missing field means that the type isn't known. */
 export interface DeclaredTypes {

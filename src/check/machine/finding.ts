@@ -23,6 +23,8 @@ export interface MachineFindings {
   readonly question?: MachineQuestion | undefined;
   /** Whether the check has restored each visited state: see `CheckOptions.restore`. */
   readonly isRestored?: true;
+  /** Whether the machine has transitions, but its guards keep it in its initial state. The verdict is then `unknown`. */
+  readonly takesNoStep?: true;
 }
 
 /** How many of a machine's states, or of its transitions, the check has reached, and how many there are. */

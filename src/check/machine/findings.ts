@@ -17,7 +17,10 @@ import {
 import { nodesOf } from '../../engine/statechart/chart.ts';
 import { isOwnType } from '../../engine/xstate.ts';
 import { contextsIn } from '../../engine/audit/found-values.ts';
-import { exploredStates } from './explored-states.ts';
+import type { LocalState } from '../../engine/statechart/local-state.ts';
+import { isSameData } from '../../protocol/plain-data.ts';
+import type { System } from '../../engine/system/system.ts';
+import { exploredStates, type ExploredStates } from './explored-states.ts';
 import { hintsAbout } from './hints.ts';
 import { ignoredConfig } from './ignored-config.ts';
 import { groupedBy } from '../../base/maps.ts';
@@ -37,6 +40,7 @@ import {
   type Measured,
   type SearchedMachine,
   type FindingContext,
+  type SteppedMachine,
 } from './finding-context.ts';
 import { fixedSourcesOf, writersOf } from './machine-policy.ts';
 import type { FindingOptions } from '../../searches/options.ts';
@@ -72,17 +76,8 @@ export function isUntried(
   const { distinctStates, coverage, machine } = result;
   const isOpen = ({ kind, severity }: MachineFinding) =>
     kind === 'notReached' || (kind === 'neverTaken' && severity === 'note');
-  if (distinctStates !== 1) return false;
-  return (
-    !coverage.complete ||
-    (machine !== undefined && (takesNoStep(machine) || machine.findings.some(isOpen)))
-  );
-}
-
-/** Whether a machine that stays in its initial state has transitions, and takes none there. */
-export function takesNoStep({ reached: { transitions }, findings }: MachineFindings): boolean {
-  const isStuck = findings.some(({ kind }) => kind === 'stuck' || kind === 'mayBeStuck');
-  return transitions.count < transitions.all && (transitions.count === 0 || isStuck);
+  if (machine?.takesNoStep === true) return true;
+  return distinctStates === 1 && (!coverage.complete || machine?.findings.some(isOpen) === true);
 }
 
 /** The outcome for a machine that fails when it starts, so that there is no state to search. */
@@ -130,28 +125,28 @@ export function machineFindings(
 ): MachineFindings {
   const { machine } = searched;
   const explored = exploredStates(searched, restore);
-  const { events = [] } = machine.assumed;
-  const findingContext = {
-    ...searched,
-    explored,
-    assumedTypes: new Set([
-      ...events.filter(hasPayload).map(({ type }) => type),
-      ...machine.guessedTypes,
-    ]),
-    assumptionsText: assumptionsText(searched),
+  const findingContext = { ...searched, ...withAssumptions(machine, searched.system), explored };
+  const eventsToKey = (key: number) => {
+    const state = explored.firstOf.get(key);
+    return state === undefined ? undefined : eventsTo(findingContext, state);
   };
   const isError = ({ kind }: MachineFinding) =>
     (kind === 'stuck' && stuck === 'error') || (kind === 'ignores' && ignored === 'error');
   const ranks = ['error', 'warning', 'note'];
+  const reached = reachedIn(searched.coverage.items);
+  const deadEnds = stuckStates(findingContext);
+  const { count, all } = reached.transitions;
+  const takesNoStep = count < all && (count === 0 || deadEnds.length > 0) && staysAtStart(explored);
   return {
-    reached: reachedIn(searched.coverage.items),
+    reached,
+    ...(takesNoStep && { takesNoStep }),
     question: explored.question,
     ...(explored.restored !== undefined && { isRestored: true }),
     findings: [
       ...unloadedParts(machine),
       ...unreadTypes(machine),
-      ...thrownErrors(findingContext),
-      ...stuckStates(findingContext),
+      ...thrownErrors(findingContext, eventsToKey),
+      ...deadEnds,
       ...restoreFindings(findingContext),
       ...unhandledFailures(machine.chart).map(({ state, actor, isLikely }) => ({
         ...about('unhandledFailure', isLikely ? 'warning' : 'note', stateName(state)),
@@ -172,10 +167,32 @@ export function machineFindings(
 }
 
 /**
+ * Whether a machine never changes its state or its context. The search may still have several states, because a timer
+ * fires or a promise settles even if a guard rejects its event.
+ */
+function staysAtStart({ start, firstOf, runsMachines, inAllStates }: ExploredStates): boolean {
+  if (runsMachines) return firstOf.size === 1;
+  const dataOf = ({ snapshot }: LocalState): unknown => [snapshot.value, snapshot.context];
+  return inAllStates(
+    (state) => state.key === start.key || isSameData(dataOf(state), dataOf(start)),
+  );
+}
+
+/** Adds what the steps of a machine assume. */
+export function withAssumptions(machine: SingleMachine, system: System): SteppedMachine {
+  const { events = [] } = machine.assumed;
+  const assumedTypes = new Set([
+    ...events.filter(hasPayload).map(({ type }) => type),
+    ...machine.guessedTypes,
+  ]);
+  return { machine, system, assumedTypes, assumptionsText: assumptionsText(machine, system) };
+}
+
+/**
  * Describes the assumptions that may have hidden some behavior of the machine, such as "with generated payloads".
  * Undefined if there are none.
  */
-function assumptionsText({ machine, system }: SearchedMachine): string | undefined {
+function assumptionsText(machine: SingleMachine, system: System): string | undefined {
   const { chart, assumed, guessedTypes, lacks } = machine;
   const { events = [] } = assumed;
   const areEventsMadeUp = events.some(hasPayload) || dependsOnAssumedActors(machine);
@@ -224,7 +241,8 @@ function unloadedParts({ unloaded }: SingleMachine): readonly MachineFinding[] {
   return [{ ...about('notLoaded', 'note', null), names: unloaded.names, detail }];
 }
 
-function unreadTypes({ untyped }: SingleMachine): readonly MachineFinding[] {
+/** The warning that the types of a machine could not be read, if so. */
+export function unreadTypes({ untyped }: SingleMachine): readonly MachineFinding[] {
   if (untyped === undefined) return [];
   return [
     { ...about('untyped', 'warning', null), names: [], detail: untyped.why, fix: untyped.fix },

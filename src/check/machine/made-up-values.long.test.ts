@@ -42,7 +42,7 @@ describe('a wildcard', () => {
     const actions = assign(({ event }) => ({ size: sizes[event.type]!.size }));
     const { verdict, of } = checked(machineOf({ on: { '*': { target: 'done', actions } } }));
     expect([verdict, of('mayThrow').map(({ severity }) => severity)]).toEqual([
-      'no violation found',
+      'unknown',
       ['note'],
     ]);
   });

@@ -13,8 +13,13 @@ const valuesMax = 50;
 /**
  * Calls a function, and lists the texts and numbers among which it looks for something: `roles.find(({ id }) => id ===
  * event.role)`, `codes.has(event.code)`.
+ *
+ * @param onKey - Gets each key that the function looks up with `Map.get`.
  */
-export function searchedBy(call: () => void): readonly (string | number)[] {
+export function searchedBy(
+  call: () => void,
+  onKey?: (key: unknown) => void,
+): readonly (string | number)[] {
   const values = new Set<string | number>();
   const note = (value: unknown, depth: number): void => {
     if (values.size >= valuesMax) return;
@@ -31,6 +36,7 @@ export function searchedBy(call: () => void): readonly (string | number)[] {
           if (values.size >= valuesMax) break;
           note(one, 1);
         }
+        if (name === 'get') onKey?.(given[0]);
         return search.apply(this, given);
       };
       Object.defineProperty(prototype, name, { ...original, value });

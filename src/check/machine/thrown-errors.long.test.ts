@@ -241,7 +241,7 @@ test('an event of a callback has the same generated payload, so its error is not
     on: { move: { actions: assign({ step: ({ event }) => stepOf(event.direction) }) } },
   });
   const { verdict, of } = checked(robot);
-  expect([verdict, of('throws')]).toEqual(['no violation found', []]);
+  expect([verdict, of('throws')]).toEqual(['unknown', []]);
   expect(of('mayThrow').map(({ names }) => names.join())).toContainEqual(
     expect.stringContaining('sends move'),
   );
@@ -253,7 +253,7 @@ test('an error is not certain if there was no time to make up the payload', () =
     on: { rename: { actions: assign({ name: ({ event }) => event.name.trim() }) } },
   });
   const { verdict, of } = checked(machine, { isOutOfTime: () => true });
-  expect([verdict, of('mayThrow').length]).toEqual(['holds', 1]);
+  expect([verdict, of('mayThrow').length]).toEqual(['unknown', 1]);
 });
 
 describe('an action that expects another event', () => {

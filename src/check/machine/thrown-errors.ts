@@ -1,7 +1,5 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { FaultlineError } from '../../base/errors.ts';
-import type { MachineEvent, SingleMachine } from '../../protocol/machine.ts';
-import { isSameData } from '../../protocol/plain-data.ts';
 import type { Model } from '../../protocol/model.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { chartOutline, relatedCharts } from '../../engine/statechart/chart-outline.ts';
@@ -18,27 +16,35 @@ import {
   onlyIds,
   pathEvent,
   pathsMax,
-  eventsTo,
-  type FindingContext,
+  type PathEvent,
+  type SteppedMachine,
 } from './finding-context.ts';
 import { fixedSourcesOf } from './machine-policy.ts';
-import { listedFields } from './typed-examples.ts';
+import { declaredCauseOf } from './declared-causes.ts';
 
 /**
  * The findings for the errors that guards and actions threw, one for each event and error message. If the check has
  * made up a payload on the path to an error, that payload may be the cause.
+ *
+ * @param eventsToKey - Finds a path to the local state with a key. Undefined if that state wasn't visited.
  */
-export function thrownErrors(findingContext: FindingContext): readonly MachineFinding[] {
-  const { system, explored, machine } = findingContext;
+export function thrownErrors(
+  stepped: SteppedMachine,
+  eventsToKey: (key: number) => readonly PathEvent[] | undefined,
+): readonly MachineFinding[] {
+  const { system, machine } = stepped;
   const process = system.stateSlots.processes[0] as ProcessTable;
   const { model } = system.stateSlots;
   const found = new Map<string, MachineFinding>();
   const isMadeUp = isAllMadeUp(machine) || readsBrowser(model);
   const failures = process.errors.map((failed) => {
-    const step = pathEvent(findingContext, process.actionOn(failed.trigger));
-    const isDeclared = isOfListedValue(failed, process, machine);
-    const event = isDeclared ? { ...step, isAssumed: false } : step;
-    const isCertain = isUnavoidable(failed) || assertsOtherEvent(failed.error, machine.chart);
+    const step = pathEvent(stepped, process.actionOn(failed.trigger));
+    const declared = isMadeUp ? undefined : declaredCauseOf(failed, process, machine);
+    const event = declared === undefined ? step : { ...step, isAssumed: false };
+    const isCertain =
+      declared === 'listed value' ||
+      isUnavoidable(failed) ||
+      assertsOtherEvent(failed.error, machine.chart);
     return { failed, event, isCertain, isAssumed: !isCertain && (isMadeUp || event.isAssumed) };
   });
   let pathCount = 0;
@@ -49,15 +55,15 @@ export function thrownErrors(findingContext: FindingContext): readonly MachineFi
   )) {
     const cause = causeOf(failed.error);
     const key = JSON.stringify([event.text, cause]);
-    const at = explored.firstOf.get(failed.state.key);
     const known = found.get(key);
     // An error that was first seen after a generated payload may also occur without one, in another state. The certain
     // finding then replaces the doubtful one.
     if (known !== undefined && (isAssumed || known.kind !== 'mayThrow')) continue;
     const limit = isAssumed ? pathsMax : certainPathsFactor * pathsMax;
-    if (pathCount >= limit || at === undefined) continue;
+    const before = pathCount < limit ? eventsToKey(failed.state.key) : undefined;
+    if (before === undefined) continue;
     pathCount += 1;
-    const events = [...eventsTo(findingContext, at), event];
+    const events = [...before, event];
     const isOpen = !isCertain && (isAssumed || events.some((one) => one.isAssumed));
     if (known !== undefined && isOpen) continue;
     const state = stateText(failed.state.snapshot.value) || machine.chart.id;
@@ -85,31 +91,6 @@ export function thrownErrors(findingContext: FindingContext): readonly MachineFi
  * that don't depend on generated data, that limit is this many times higher.
  */
 const certainPathsFactor = 5;
-
-/**
- * Whether an event with a generated payload throws because of a value that its type lists: the same event with another
- * of these values doesn't throw in the same state.
- */
-function isOfListedValue(
-  { trigger, state }: ProcessTable['errors'][number],
-  { errors }: ProcessTable,
-  { eventTypes, assumed }: SingleMachine,
-): boolean {
-  const declared = trigger.kind === 'event' ? eventTypes?.[trigger.event.type] : undefined;
-  if (trigger.kind !== 'event' || declared === undefined) return false;
-  const event = trigger.event as MachineEvent;
-  const throws = (other: MachineEvent) =>
-    errors.some(
-      (one) =>
-        one.state.key === state.key &&
-        'event' in one.trigger &&
-        isSameData(one.trigger.event, other),
-    );
-  const choices = listedFields(event, declared).filter((key) => key !== 'type');
-  const isVariant = (other: MachineEvent) =>
-    choices.some((key) => isSameData({ ...other, [key]: event[key] }, event));
-  return (assumed.events ?? []).some((other) => isVariant(other) && !throws(other));
-}
 
 /** Matches the messages of errors that come from misusing a variable, and that no payload can cause or prevent. */
 const misusedVariable =
@@ -180,7 +161,7 @@ function fixOf(error: FaultlineError): Pick<MachineFinding, 'fix' | 'answers'> {
   return { answers, fix: `write ${notes} to events.json, and add --events events.json.` };
 }
 
-/** Matches error messages that mention `null`. No generated payload contains null, so such errors are probably real. */
+/** Matches error messages that mention `null`. A payload has null only if its type allows it, so they are probably real. */
 const isNull = /\bnull\b/;
 
 /** A line of a stack trace, with the file and the line number. */

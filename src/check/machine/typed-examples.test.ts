@@ -28,7 +28,8 @@ test.each<[string, ValueType, unknown[], unknown[]]>([
     [{ tag: 'b', size: 'size' }],
     [{ tag: 'b', size: 1 }],
   ],
-  ['any value fits a class', oneOf(null, { kind: 'unknown' }), ['date'], ['date']],
+  ['any value fits a class', oneOf(null, { kind: 'unknown' }), ['date'], ['date', null]],
+  ['null is tried beside a text', oneOf(null, text), ['x'], ['x', null]],
 ])('%s', (_, type, examples, fitted) => {
   const events = (values: unknown[]) => values.map((x) => ({ type: 'go', x }));
   const types = { events: { go: record({ x: type }) }, actors: { load: { done: type } } };

@@ -62,8 +62,16 @@ function fitAll(values: readonly unknown[], type: ValueType, name: string): read
   return all.slice(0, Math.max(valuesMax, values.length + (fitted[0]?.length ?? 0)));
 }
 
-/** Converts an example to values of a declared type, the most similar one first. It returns at least one value. */
+/**
+ * Converts an example to values of a declared type, the most similar one first, and adds `null` and `undefined` if the
+ * type has them. It returns at least one value.
+ */
 function fit(value: unknown, type: ValueType, name: string): readonly unknown[] {
+  const empty = [null, undefined].filter((one) => isListed(one, type));
+  return distinct([...similarValues(value, type, name), ...empty]);
+}
+
+function similarValues(value: unknown, type: ValueType, name: string): readonly unknown[] {
   // An example that stands for an actor, or for a function (`{ "()": result }`), is left as it is.
   const isOpaque = isRecord(value) && ('()' in value || 'xstate$$type' in value);
   const members = membersOf(type);
@@ -101,15 +109,8 @@ export function isListed(value: unknown, type: ValueType): boolean {
   });
 }
 
-/** The fields of an event whose values its type lists. */
-export function listedFields(event: MachineEvent, type: ValueType): readonly string[] {
-  const records = membersOf(type).flatMap((one) => (one.kind === 'record' ? [one.fields] : []));
-  return Object.keys(event).filter((key) =>
-    records.some((fields) => Object.hasOwn(fields, key) && isListed(event[key], fields[key]!)),
-  );
-}
-
-function membersOf(type: ValueType): readonly ValueType[] {
+/** The members of a union, or else the type itself. */
+export function membersOf(type: ValueType): readonly ValueType[] {
   return type.kind === 'union' ? type.members : [type];
 }
 

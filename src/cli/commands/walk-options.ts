@@ -75,7 +75,7 @@ export const walkDeclaration = {
   ],
   exits: {
     holds: 'the walks found no unexpected violation',
-    violated: 'a property is violated',
+    violated: 'a property is violated, or a single machine has an error',
     refused: 'error in the command line or the spec, or a file cannot be written',
     unknown: 'nothing was checked: the walks took no step, or decided no property',
     interrupted: interruptedExit,

@@ -12,7 +12,7 @@ import {
 } from '#esbuild';
 import { moduleUrl, ownFolder } from '../../base/package-files.ts';
 import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
-import { resolveVariable, userFiles } from './user-files.ts';
+import { userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
 
 /** An ES module. */
@@ -64,7 +64,6 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     define: {
       'import.meta.env': JSON.stringify(viteVariables(folder)),
       'import.meta.glob': '$glob',
-      'import.meta.resolve': resolveVariable,
       ...gaps?.globals,
     },
     plugins: [
@@ -231,8 +230,7 @@ const sharedPackages = (users: Set<string>): Plugin => ({
       { filter: /^#faultline(?:\/internal)?$|^(?:faultline|xstate)(?:\/|$)/ },
       ({ path, kind, importer }) => {
         if (path.startsWith('xstate')) users.add(importer);
-        const url =
-          path === 'faultline' || path.startsWith('#') ? index : import.meta.resolve(path);
+        const url = sharedUrl(path);
         return kind === 'require-call'
           ? { path: url, namespace: 'shared' }
           : { path: url, external: true };
@@ -250,6 +248,11 @@ const sharedPackages = (users: Set<string>): Plugin => ({
     });
   },
 });
+
+function sharedUrl(path: string): string {
+  if (path === 'xstate') return moduleUrl('cli/load/watched-xstate');
+  return path === 'faultline' || path.startsWith('#') ? index : import.meta.resolve(path);
+}
 
 /** Marks the requests of a plugin to esbuild, which would otherwise come back to it. */
 const asked = Symbol('asked');

@@ -108,14 +108,6 @@ export function importedCode(): string {
     .join('');
 }
 
-/**
- * False only if the imported files can't declare `types`, because they never contain that word. The TypeScript compiler
- * then isn't worth its seconds. Otherwise, only the compiler decides.
- */
-export function mayDeclareTypes(): boolean {
-  return [...bundles.values()].some(({ code }) => code.includes('types'));
-}
-
 /** Where the user has written a function of an imported file. Undefined for any other function. */
 export function findWrittenPlace(code: object): WrittenPlace | undefined {
   const line = lineOfFunction(code);

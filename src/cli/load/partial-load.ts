@@ -39,7 +39,11 @@ export function withEachStatementTried(code: string): string {
 function triedStatement(statement: SyntaxNode, text: string): string {
   if (statement.type === 'ImportDeclaration') {
     // A name that XState lacks is a mistake in the machine itself.
-    if (/\/(?:node_modules\/xstate|xstate-oldest)\//.test(String(statement.source.value)))
+    if (
+      /\/(?:node_modules\/xstate\/|xstate-oldest\/|watched-xstate\.)/.test(
+        String(statement.source.value),
+      )
+    )
       return text;
     return triedImport(statement) + text.replaceAll(/[^\n]/g, '');
   }

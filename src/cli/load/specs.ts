@@ -17,6 +17,7 @@ import {
   unloadedExport,
   type Machine,
 } from './spec-exports.ts';
+import { declaresTypes } from '../../check/machine/declared-types.ts';
 import { protocolWithTypes } from '../../check/machine/protocol-of-machine.ts';
 import type { LoadedPart } from './partial-load.ts';
 import { writeOut } from '../terminal.ts';
@@ -138,9 +139,8 @@ async function withDeclaredTypes(
   if (machine === undefined || notes?.types !== undefined) return {};
   const { events = [], input, actors = {} } = machine.assumed;
   const isMadeUp = events.length > 0 || input !== undefined || Object.keys(actors).length > 0;
-  const { mayDeclareTypes } = await import('./import-file.ts');
   const needsTypes = isMadeUp || machine.guessedTypes.length > 0;
-  if (!needsTypes || !mayDeclareTypes()) return {};
+  if (!needsTypes || !declaresTypes(machine.chart)) return {};
   const { readTypes } = await import('./project/read-types.ts');
   const isDefault = !(title in exports) && exportsOf(exports, machine.chart).includes('default');
   const [declared] = await readTypes([{ file, name: isDefault ? 'default' : title }]);

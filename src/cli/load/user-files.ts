@@ -28,8 +28,7 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
   name: 'user files',
   setup: (bundling) => {
     const { initialOptions } = bundling;
-    const variables = Object.entries(places).map(([name, [variable]]) => [name, variable] as const);
-    initialOptions.define = { ...initialOptions.define, ...Object.fromEntries(variables) };
+    initialOptions.define = { ...initialOptions.define, ...places };
     bundling.onLoad({ filter: /./, namespace: 'file' }, async (found) => {
       const path = withRealCase(found.path);
       const typed = path === main ? draft : undefined;
@@ -73,30 +72,23 @@ function withRealCase(path: string): string {
   return join(dirname(path), readdirSync(dirname(path)).find(isSame) ?? basename(path));
 }
 
-const folderVariable = ['faultline$dirname', dirname] as const;
-const pathVariable = ['faultline$filename', (path: string) => path] as const;
-
-/** The ways in which a file asks where it is. Each becomes a variable of that file, whose value follows from its path. */
+/** The ways in which a file asks where it is. Each becomes a variable of that file. */
 const places = {
-  'import.meta.url': ['faultline$url', (path: string) => pathToFileURL(path).href],
-  'import.meta.dirname': folderVariable,
-  'import.meta.filename': pathVariable,
-  __dirname: folderVariable,
-  __filename: pathVariable,
-} as const;
+  'import.meta': 'faultline$meta',
+  __dirname: 'faultline$dirname',
+  __filename: 'faultline$filename',
+};
 
-/** The variable of each file that resolves paths from that file. It needs a bundle that defines `$resolve`. */
-export const resolveVariable = 'faultline$resolve';
-
-/** Declares the variables of {@link places}, without moving any line. */
+/** Declares the variables of {@link places}, without moving any line. `resolve` needs a bundle that defines `$resolve`. */
 function withPlaces(text: string, path: string): string {
   if (!/\bimport\s*\.\s*meta\b|__dirname|__filename/.test(text)) return text;
-  const declared = [...new Set(Object.values(places))].map(
-    ([variable, valueOf]) => `var ${variable}=${JSON.stringify(valueOf(path))};`,
-  );
-  const resolve = `var ${resolveVariable}=(path)=>$resolve(path,${places['import.meta.url'][0]});`;
+  const url = JSON.stringify(pathToFileURL(path).href);
+  const folder = JSON.stringify(dirname(path));
+  const file = JSON.stringify(path);
+  const meta = `{url:${url},dirname:${folder},filename:${file},main:false,resolve:(path)=>$resolve(path,${url})}`;
+  const declared = `var ${places['import.meta']}=${meta},${places.__dirname}=${folder},${places.__filename}=${file};`;
   // A hashbang is allowed only at the very start.
-  return declared.join('') + resolve + (text.startsWith('#!') ? '//' : '') + text;
+  return declared + (text.startsWith('#!') ? '//' : '') + text;
 }
 
 /**

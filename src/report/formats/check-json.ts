@@ -309,7 +309,7 @@ export interface WalkJson
   extends
     Checked,
     Pick<CheckJson, 'doubts'>,
-    Pick<WalkResult, (typeof walkFields)[number] | 'live'> {
+    Pick<WalkResult, (typeof walkFields)[number] | 'live' | 'findings'> {
   /** The result for each property. */
   readonly properties: readonly WalkJsonProperty[];
 }
@@ -320,6 +320,7 @@ export function formatWalks(result: ExplainedWalks, about: AboutCheck): WalkJson
     ...checkedJson(result.model, about),
     ...picked(result, walkFields),
     ...(result.live && { live: result.live }),
+    ...(result.findings && { findings: result.findings }),
     ...doubtsJson(result),
     properties: result.properties.map((property) => ({
       ...propertyJson(property, about.spec),

@@ -12,6 +12,7 @@ import {
   traceLines,
 } from './check-text.ts';
 import { doubtLines, wordDoubts } from './doubts.ts';
+import { findingLines } from './machine-text.ts';
 import {
   counted,
   durationText,
@@ -28,11 +29,15 @@ export interface WalkTextOptions extends TextOptions {
   readonly seconds: number;
 }
 
+/** How many errors of a single machine are named. The rest is counted. */
+const findingsMax = 5;
+
 /** Words random walks as `walkText` does. */
 export function wordWalks(result: ExplainedWalks, options: WalkTextOptions): string {
   const sections = [
     headLines(result, options),
     propertyLines(result, options, (property) => verdictWords(property, result)),
+    findingLines(result.findings ?? [], findingsMax, options),
     closingLines(result, options),
     ...result.properties.flatMap((property) => traceLines(property, options)),
   ];
@@ -114,7 +119,8 @@ function verdictText(result: ExplainedWalks): string {
       return `Unknown. The walks were interrupted after ${counted(result.walks, 'walk')}.`;
     const hasReasons = result.live !== undefined || properties.some(({ why }) => why !== undefined);
     if (hasReasons && result.steps > 0) return 'Unknown. See the reasons above.';
-    const why = result.steps === 0 ? 'took no step' : 'could judge no property';
+    const isIdle = result.steps === 0 || result.findings !== undefined;
+    const why = isIdle ? 'took no step' : 'could judge no property';
     return `Unknown. Nothing was checked: the walks ${why}.`;
   }
   const found = holdsText('No violation found', properties);

@@ -23,7 +23,8 @@ import { decodeText } from '../../../report/decode-text.ts';
 import { plainPalette } from '../../../report/text-layout.ts';
 import { stackFrames } from '../../../base/portable.ts';
 import { failureText } from '../../failure.ts';
-import { mayDeclareTypes, type Exports } from '../import-file.ts';
+import { declaresTypes } from '../../../check/machine/declared-types.ts';
+import type { Exports } from '../import-file.ts';
 import { settleErrors } from '../interference.ts';
 import type { LoadedPart } from '../partial-load.ts';
 import {
@@ -170,7 +171,10 @@ function described(
   exported: string | undefined,
   lacksVariables = false,
 ): readonly FoundMachine[] {
-  const found = new Map<string, Pick<FoundMachine, 'name' | 'file' | 'line'>>();
+  const found = new Map<
+    string,
+    Pick<FoundMachine, 'name' | 'file' | 'line' | 'mayHaveTypes' | 'types'>
+  >();
   const identify = (machine: Machine, actor: string | undefined): MachineIdentity => {
     const origin = originOf(machine);
     const written = origin && writtenIn(origin.file).find(({ line }) => line === origin.line);
@@ -178,7 +182,9 @@ function described(
     const own = actor === undefined ? exported : undefined;
     const name = own ?? written?.name ?? actor ?? basename(from, extname(from));
     const key = `${from}:${origin?.line} ${chartName(chartOutline(machine))}`;
-    found.set(key, { name, file: from, line: origin?.line });
+    const mayHaveTypes = declaresTypes(machine);
+    const types = mayHaveTypes ? undefined : { whyUnknown: 'the machine has no `types`' };
+    found.set(key, { name, file: from, line: origin?.line, mayHaveTypes, types });
     return {
       key,
       title: hasRealId(machine, written) ? String(machine.id) : name,
@@ -186,14 +192,11 @@ function described(
       isMadeUp: origin !== undefined && (lacksVariables || isMadeUp(machine)),
     };
   };
-  const mayHaveTypes = mayDeclareTypes();
   return describeMachines(first, identify, importedCodeReader).map((description) => ({
     ...description,
     ...found.get(description.key)!,
     access: 'imported',
     exports: [],
-    mayHaveTypes,
-    types: mayHaveTypes ? undefined : { whyUnknown: 'the machine has no `types`' },
   }));
 }
 
