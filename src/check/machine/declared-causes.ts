@@ -8,7 +8,7 @@ import type { ProcessTable } from '../../engine/system/process-table.ts';
 import type { MachineEvent, SingleMachine, ValueType } from '../../protocol/machine.ts';
 import { isRecord } from '../../protocol/records.ts';
 import { searchedBy } from './searched-values.ts';
-import { isListed, membersOf } from './typed-examples.ts';
+import { isListed, unionMembersOf } from './typed-examples.ts';
 
 /**
  * - `listed value`: a listed value causes the exception, whatever else was made up in the event or before it.
@@ -75,7 +75,7 @@ function watched(
   onRead: (path: Path, isMadeUp: boolean) => void,
 ): unknown {
   if (!isRecord(value) && !Array.isArray(value)) return value;
-  const members = types.flatMap(membersOf);
+  const members = types.flatMap(unionMembersOf);
   const records = members.flatMap((member) => (member.kind === 'record' ? [member.fields] : []));
   const items = members.flatMap((member) => (member.kind === 'list' ? [member.item] : []));
   const copy = Array.isArray(value) ? [] : {};
@@ -85,7 +85,7 @@ function watched(
     const own = Array.isArray(value) ? items : records.flatMap((one) => one[key] ?? []);
     const inside = watched(part, own, [...path, key], onRead);
     const hasFields =
-      isRecord(part) && own.flatMap(membersOf).some(({ kind }) => kind === 'record');
+      isRecord(part) && own.flatMap(unionMembersOf).some(({ kind }) => kind === 'record');
     const isMadeUp = !own.some((type) => isListed(part, type));
     const get = () => {
       if (!hasFields) onRead([...path, key], isMadeUp);

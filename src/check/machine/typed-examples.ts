@@ -74,7 +74,7 @@ function fit(value: unknown, type: ValueType, name: string): readonly unknown[] 
 function similarValues(value: unknown, type: ValueType, name: string): readonly unknown[] {
   // An example that stands for an actor, or for a function (`{ "()": result }`), is left as it is.
   const isOpaque = isRecord(value) && ('()' in value || 'xstate$$type' in value);
-  const members = membersOf(type);
+  const members = unionMembersOf(type);
   if (isOpaque || members.some(({ kind }) => kind === 'unknown')) return [value];
   if (Array.isArray(value)) {
     const list = members.find((member) => member.kind === 'list');
@@ -99,7 +99,7 @@ function similarValues(value: unknown, type: ValueType, name: string): readonly 
 
 /** Whether a type lists a value, as `'a' | 'b'` does, so that no part of the value is made up. */
 export function isListed(value: unknown, type: ValueType): boolean {
-  return membersOf(type).some((member) => {
+  return unionMembersOf(type).some((member) => {
     if (member.kind === 'literal' || member.kind === 'undefined') return admits(member, value);
     if (member.kind !== 'record' || !isRecord(value)) return false;
     const { fields } = member;
@@ -110,7 +110,7 @@ export function isListed(value: unknown, type: ValueType): boolean {
 }
 
 /** The members of a union, or else the type itself. */
-export function membersOf(type: ValueType): readonly ValueType[] {
+export function unionMembersOf(type: ValueType): readonly ValueType[] {
   return type.kind === 'union' ? type.members : [type];
 }
 
@@ -128,7 +128,9 @@ function closestRecords(value: object, members: readonly ValueType[]): readonly 
       Object.entries(value).filter(
         ([key, part]) =>
           Object.hasOwn(fields, key) &&
-          membersOf(fields[key]!).some((type) => type.kind === 'literal' && admits(type, part)),
+          unionMembersOf(fields[key]!).some(
+            (type) => type.kind === 'literal' && admits(type, part),
+          ),
       ).length,
   );
   return records.filter((_, index) => scores[index] === Math.max(...scores)).slice(0, membersMax);
@@ -198,7 +200,7 @@ function exampleOf(type: ValueType, name: string, replaced: unknown = name): unk
 
 function requiredFields(fields: Fields, suffix = ''): Readonly<Record<string, unknown>> {
   const examples = Object.entries(fields)
-    .filter(([, type]) => membersOf(type).every(({ kind }) => kind !== 'undefined'))
+    .filter(([, type]) => unionMembersOf(type).every(({ kind }) => kind !== 'undefined'))
     .map(([key, type]) => [key, exampleOf(type, key, key + suffix)] as const);
   return Object.fromEntries(examples.filter(([, example]) => example !== undefined));
 }

@@ -120,7 +120,7 @@ function syntaxPlace(
     const installed =
       /[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/.][^\\/]*)(?!.*node_modules)/.exec(url);
     const other = installed?.[1] ?? (/[\\/]xstate[\\/]/.test(url) ? 'xstate' : 'faultline');
-    const from = /\/(?:xstate-oldest\/|watched-xstate\.)/.test(url) ? 'xstate' : other;
+    const from = /\/(?:xstate-oldest\/|watched-xstate\b)/.test(url) ? 'xstate' : other;
     return { place: '', says: `"${from}" has no export "${name}".` };
   }
   const node = /^((?:file:|\/|[A-Za-z]:\\).+):(\d+)\n/.exec(stack);

@@ -40,7 +40,7 @@ function triedStatement(statement: SyntaxNode, text: string): string {
   if (statement.type === 'ImportDeclaration') {
     // A name that XState lacks is a mistake in the machine itself.
     if (
-      /\/(?:node_modules\/xstate\/|xstate-oldest\/|watched-xstate\.)/.test(
+      /\/(?:node_modules\/xstate\/|xstate-oldest\/|watched-xstate\b)/.test(
         String(statement.source.value),
       )
     )
