@@ -62,11 +62,19 @@ function fitAll(values: readonly unknown[], type: ValueType, name: string): read
   return all.slice(0, Math.max(valuesMax, values.length + (fitted[0]?.length ?? 0)));
 }
 
-/** Converts an example to values of a declared type, the most similar one first. It returns at least one value. */
+/**
+ * Converts an example to values of a declared type, the most similar one first, and adds `null` and `undefined` if the
+ * type has them. It returns at least one value.
+ */
 function fit(value: unknown, type: ValueType, name: string): readonly unknown[] {
+  const empty = [null, undefined].filter((one) => isListed(one, type));
+  return distinct([...similarValues(value, type, name), ...empty]);
+}
+
+function similarValues(value: unknown, type: ValueType, name: string): readonly unknown[] {
   // An example that stands for an actor, or for a function (`{ "()": result }`), is left as it is.
   const isOpaque = isRecord(value) && ('()' in value || 'xstate$$type' in value);
-  const members = membersOf(type);
+  const members = unionMembersOf(type);
   if (isOpaque || members.some(({ kind }) => kind === 'unknown')) return [value];
   if (Array.isArray(value)) {
     const list = members.find((member) => member.kind === 'list');
@@ -91,7 +99,7 @@ function fit(value: unknown, type: ValueType, name: string): readonly unknown[] 
 
 /** Whether a type lists a value, as `'a' | 'b'` does, so that no part of the value is made up. */
 export function isListed(value: unknown, type: ValueType): boolean {
-  return membersOf(type).some((member) => {
+  return unionMembersOf(type).some((member) => {
     if (member.kind === 'literal' || member.kind === 'undefined') return admits(member, value);
     if (member.kind !== 'record' || !isRecord(value)) return false;
     const { fields } = member;
@@ -101,15 +109,8 @@ export function isListed(value: unknown, type: ValueType): boolean {
   });
 }
 
-/** The fields of an event whose values its type lists. */
-export function listedFields(event: MachineEvent, type: ValueType): readonly string[] {
-  const records = membersOf(type).flatMap((one) => (one.kind === 'record' ? [one.fields] : []));
-  return Object.keys(event).filter((key) =>
-    records.some((fields) => Object.hasOwn(fields, key) && isListed(event[key], fields[key]!)),
-  );
-}
-
-function membersOf(type: ValueType): readonly ValueType[] {
+/** The members of a union, or else the type itself. */
+export function unionMembersOf(type: ValueType): readonly ValueType[] {
   return type.kind === 'union' ? type.members : [type];
 }
 
@@ -127,7 +128,9 @@ function closestRecords(value: object, members: readonly ValueType[]): readonly 
       Object.entries(value).filter(
         ([key, part]) =>
           Object.hasOwn(fields, key) &&
-          membersOf(fields[key]!).some((type) => type.kind === 'literal' && admits(type, part)),
+          unionMembersOf(fields[key]!).some(
+            (type) => type.kind === 'literal' && admits(type, part),
+          ),
       ).length,
   );
   return records.filter((_, index) => scores[index] === Math.max(...scores)).slice(0, membersMax);
@@ -197,7 +200,7 @@ function exampleOf(type: ValueType, name: string, replaced: unknown = name): unk
 
 function requiredFields(fields: Fields, suffix = ''): Readonly<Record<string, unknown>> {
   const examples = Object.entries(fields)
-    .filter(([, type]) => membersOf(type).every(({ kind }) => kind !== 'undefined'))
+    .filter(([, type]) => unionMembersOf(type).every(({ kind }) => kind !== 'undefined'))
     .map(([key, type]) => [key, exampleOf(type, key, key + suffix)] as const);
   return Object.fromEntries(examples.filter(([, example]) => example !== undefined));
 }
