@@ -14,8 +14,8 @@ export function mayNeedFactory(spec: string): boolean {
   if (!/\.[cm]?[jt]sx?$/i.test(path) || !existsSync(path) || !statSync(path).isFile()) return false;
   const source = readFileSync(path, 'utf8');
   const hasReady =
-    /\bdefineProtocol\b|^export (?:const [^=]+=|default)\s+(?:createMachine|setup)\b/m;
-  return /\bcreateMachine\b/.test(source) && !hasReady.test(source);
+    /\bdefineProtocol\b|\bexport (?:const [^=]+=|default)\s+(?:createMachine|setup)\b|^const [^=]+=\s+createMachine\b/m;
+  return /\bcreateMachine[(<]/.test(source) && !hasReady.test(source);
 }
 
 /**

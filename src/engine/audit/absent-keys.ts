@@ -1,5 +1,5 @@
 import { keyOf, parseFunction } from '../functions/function-source.ts';
-import { helpersOf } from '../functions/helpers.ts';
+import { helpersOf } from '../functions/called-functions.ts';
 import { runFunctionsIn } from '../functions/outer-variables.ts';
 import { nearest } from '../../protocol/nearest.ts';
 import { isObject } from '../../protocol/records.ts';

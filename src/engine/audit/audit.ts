@@ -1,6 +1,6 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { groupedBy } from '../../base/maps.ts';
-import { helpersOf } from '../functions/helpers.ts';
+import { helpersOf } from '../functions/called-functions.ts';
 import { declaredCode, runFunctionsIn } from '../functions/outer-variables.ts';
 import { skippedActionsOf } from '../statechart/plain-actions.ts';
 import type { StateSlots } from '../system/state-slots.ts';

@@ -14,7 +14,7 @@ import {
   stringIn,
   type ParsedFunction,
 } from '../functions/function-source.ts';
-import { helpersOf } from '../functions/helpers.ts';
+import { helpersOf } from '../functions/called-functions.ts';
 import { runFunctionsIn } from '../functions/outer-variables.ts';
 import type { AbsentName } from '../verdict/verdict.ts';
 import { isProbe, pathText } from './absent-keys.ts';
@@ -49,7 +49,11 @@ interface MissingKey extends KeyPlace {
   readonly nearest: string | null;
 }
 
-/** @throws FaultlineError `FL310` if no chart writes the key, with any parameters or mutation. */
+/**
+ * Judges a key that no value has had.
+ *
+ * @throws FaultlineError `FL310` if no chart writes the key, with any parameters or mutation.
+ */
 export function requirePossible(model: Model, spelling: Spelling, missing: MissingKey): void {
   const { reader, path, known, holder, owners, types, nearest: meant } = missing;
   const key = path.at(-1)!;

@@ -6,10 +6,12 @@ import { FaultlineError } from '../../base/errors.ts';
 import { isObject } from '../../protocol/records.ts';
 import { scriptsOfFunctions } from '../functions/function-internals.ts';
 import { dottedName, keyOf, parseFunction } from '../functions/function-source.ts';
-import { helpersOf, outerValuesOf } from '../functions/helpers.ts';
+import { helpersOf, outerValuesOf } from '../functions/called-functions.ts';
 import { writeTo } from '../functions/outer-variables.ts';
 
 /**
+ * Refuses a variable outside the charts through which some functions could affect others.
+ *
  * @param readers - Returns the functions that a check runs. It is called only if a writer changes a variable.
  * @throws FaultlineError `FL214` if a reader uses a variable that one of the writers changes.
  *

@@ -18,7 +18,7 @@ import {
   type ParsedFunction,
   type SyntaxNode,
 } from '../functions/function-source.ts';
-import { outerValuesOf } from '../functions/helpers.ts';
+import { outerValuesOf } from '../functions/called-functions.ts';
 import { trustedScripts } from '../functions/saved-clock.ts';
 import { matchesType } from '../statechart/chart.ts';
 import { isMachine } from '../xstate.ts';

@@ -15,7 +15,7 @@ import {
   scriptsOfFunctions,
 } from './function-internals.ts';
 import { isNative, mayContain, type SyntaxNode } from './function-source.ts';
-import { memberOf, outerValuesOf } from './helpers.ts';
+import { memberOf, outerValuesOf } from './called-functions.ts';
 import { declaredCode, runFunctionsIn } from './outer-variables.ts';
 
 /** The most functions that are inspected. Each takes a session of the inspector, and a package can have thousands. */

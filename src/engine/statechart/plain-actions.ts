@@ -17,7 +17,7 @@ import {
   type ParsedFunction,
   type SyntaxNode,
 } from '../functions/function-source.ts';
-import { outerValuesOf } from '../functions/helpers.ts';
+import { outerValuesOf } from '../functions/called-functions.ts';
 import { writeTo } from '../functions/outer-variables.ts';
 import { outsideMark } from './outside-actor.ts';
 import type { Executable } from './repeated-step.ts';
