@@ -1,5 +1,6 @@
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { sql } from 'drizzle-orm';
+import { EventEmitter } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, Pool } from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -76,6 +77,117 @@ describe.runIf(postgres)('A service with a real PostgreSQL', () => {
     expect((await search(twice(holding(0)), { ...quick, pauses: [6000] })).text).toContain(overdue);
     const idling = () => small.query('select 1').then(() => sleep(60_000));
     expect((await search(twice(idling), quick)).isComplete).toBe(true);
+  });
+
+  const killing = { kills: 1, preemptionsMax: 1, freeRuns: 0, timeMaxMs: 20_000 };
+
+  it.each<[string, (wrap: World['wrap'], small: Pool) => Promise<void>]>([
+    [
+      'a fake comes first in its cleanup',
+      async (wrap, small) => {
+        const metrics = wrap({ flush: async () => {} });
+        const client = await small.connect();
+        try {
+          await client.query('select 1');
+        } finally {
+          await metrics.flush();
+          client.release();
+        }
+      },
+    ],
+    [
+      'it has no cleanup',
+      async (_, small) => {
+        const client = await small.connect();
+        await client.query('select 1');
+        client.release();
+      },
+    ],
+    [
+      'a wrapped layer holds it',
+      async (wrap, small) => {
+        const begin = async () => {
+          const client = await small.connect();
+          return { add: () => client.query('select 1'), dispose: async () => client.release() };
+        };
+        const unit = await wrap({ begin }).begin();
+        await unit.add().finally(() => unit.dispose());
+      },
+    ],
+  ])("frees a killed task's place in the pool although %s", async (_, job) => {
+    const small = new Pool({ ...pool.options, max: 1 });
+    onTestFinished(() => small.end());
+    const test: Test = async ({ run, wrap }) => {
+      await run('worker', () => job(wrap, small), { restart: true });
+      await small.query('select 1');
+    };
+    expect((await search(test, killing)).endedBy).toBe('all schedules');
+  });
+
+  it.each(['a chain of calls', 'a wrapped layer'])(
+    "closes a killed task's own connection behind %s",
+    async (how) => {
+      let openCount = 0;
+      const test: Test = async ({ run, wrap }) => {
+        expect(openCount).toBe(0);
+        const metrics = wrap({ counter: () => ({ add() {} }) });
+        await run('worker', async () => {
+          const client = new Client(pool.options);
+          const own = {
+            add: () => client.query('select 1'),
+            dispose: async () => ((openCount -= 1), client.end()),
+          };
+          const unit = how === 'a wrapped layer' ? wrap(own) : own;
+          await client.connect();
+          openCount += 1;
+          try {
+            await unit.add();
+          } finally {
+            metrics.counter().add();
+            await unit.dispose();
+          }
+        });
+      };
+      expect((await search(test, killing)).endedBy).toBe('all schedules');
+    },
+  );
+
+  class Writer extends EventEmitter {
+    readonly pool = pool;
+    isFlushed = false;
+    query = (text: string) => this.pool.query(text);
+    close = async () => void (this.isFlushed = true);
+    [Symbol.dispose] = () => void this.close();
+    [Symbol.asyncDispose] = this.close;
+  }
+
+  it.each<[string, (writer: Writer) => Promise<unknown>]>([
+    ['close', (writer) => writer.query('delete from seats').then(() => writer.close())],
+    ['finally', (writer) => pool.query('delete from seats').finally(() => writer.close())],
+    [
+      'using',
+      async (writer) => {
+        using _ = writer;
+        await pool.query('delete from seats');
+      },
+    ],
+    [
+      'await using',
+      async (writer) => {
+        await using _ = writer;
+        await pool.query('delete from seats');
+      },
+    ],
+  ])("doesn't flush a killed task's fake that holds the pool: %s", async (_, job) => {
+    const test: Test = async ({ run, wrap }) => {
+      await pool.query('delete from seats; insert into seats values (1, null)');
+      const writer = new Writer();
+      const files = wrap({ open: async () => writer });
+      await run('worker', async () => job(await files.open()));
+      const { rowCount } = await pool.query('select * from seats');
+      expect(rowCount === 1 || writer.isFlushed, 'is flushed').toBe(true);
+    };
+    await expect(search(test, killing)).rejects.toThrow('is flushed');
   });
 
   it('lets a task wait for a lock', async () => {

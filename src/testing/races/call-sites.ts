@@ -1,6 +1,8 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
+import type { Session } from 'node:inspector';
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { runInThisContext } from 'node:vm';
 import { ownTask, type Task } from './task.ts';
 
 /** A stack with a line of the user's code. It is formatted only if a diagram shows it. */
@@ -82,6 +84,15 @@ export interface Caller {
 
 /** The innermost functions on the stack, without Faultline's. It skips source maps, so it is quick. */
 export function callers(countMax = framesMax): readonly Caller[] {
+  return framesOf(countMax, false);
+}
+
+/** The functions that await the running asynchronous function, directly or not. It must have awaited something itself. */
+export function awaiters(): readonly Caller[] {
+  return framesOf(framesMax, true);
+}
+
+function framesOf(countMax: number, areAsync: boolean): readonly Caller[] {
   const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace');
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = countMax;
@@ -89,9 +100,42 @@ export function callers(countMax = framesMax): readonly Caller[] {
   const sites = new Error().stack as unknown as readonly NodeJS.CallSite[];
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return sites
-    .filter((site) => !(site as { isAsync?: () => boolean }).isAsync?.())
+    .filter((site) => ((site as { isAsync?: () => boolean }).isAsync?.() ?? false) === areAsync)
     .map((site) => ({ file: pathOf(site.getFileName() ?? ''), name: site.getFunctionName() ?? '' }))
     .filter(({ file }) => file !== '' && !isOwn(file));
+}
+
+/** The file that defines a function. Undefined for a built-in or bound one. Cost: about 50 ms, to list all scripts. */
+export function fileOf(code: object): string | undefined {
+  const urls = new Map<string, string>();
+  let url: string | undefined;
+  const session = new (process.getBuiltinModule('node:inspector').Session)();
+  session.connect();
+  session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
+  session.post('Debugger.enable');
+  session.post(
+    'Runtime.getProperties',
+    { objectId: inspectorId(session, code), ownProperties: true },
+    (_, { internalProperties }) => {
+      const location = internalProperties?.find(({ name }) => name === '[[FunctionLocation]]');
+      url = urls.get((location?.value?.value as { scriptId: string } | undefined)?.scriptId ?? '');
+    },
+  );
+  session.disconnect();
+  return url;
+}
+
+/** The id by which a session of the inspector knows a value. */
+export function inspectorId(session: Session, value: object): string {
+  // The inspector sees only the main context, and Jest runs tests in another one. It answers before `post` returns.
+  const main = runInThisContext('globalThis') as { faultline$$inspected?: object };
+  let id = '';
+  main.faultline$$inspected = value;
+  session.post('Runtime.evaluate', { expression: 'faultline$$inspected' }, (_, { result }) => {
+    id = result.objectId ?? '';
+  });
+  delete main.faultline$$inspected;
+  return id;
 }
 
 /** Whether a file belongs to a package, or to the client that Prisma generates. */

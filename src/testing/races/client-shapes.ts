@@ -35,10 +35,47 @@ const dataTags = new Set(
 /** Whether a value has methods that could be steps. */
 export function isClient(value: unknown): value is object {
   if (typeof value === 'function') return !isClass(value);
-  if (!hasProperties(value) || Array.isArray(value) || ArrayBuffer.isView(value)) return false;
-  if (types.isNativeError(value) || dataTags.has(Object.prototype.toString.call(value)))
-    return false;
+  if (!isRecord(value)) return false;
   return hasMethods(value) || (isPlain(value) && hasNestedMethods(value));
+}
+
+/** Whether a value is an object with fields of the user's: no function, no list, and no built-in data. */
+export function isRecord(value: unknown): value is object {
+  if (typeof value !== 'object' || value === null) return false;
+  if (Array.isArray(value) || ArrayBuffer.isView(value) || types.isNativeError(value)) return false;
+  return !dataTags.has(Object.prototype.toString.call(value));
+}
+
+/** Every result is searched, so a large one must not be searched to its end. */
+const searchedMax = 200;
+
+/** Whether a value or one of its parts passes a test. It searches breadth-first, and calls no getter. */
+export function hasPart(value: unknown, isWanted: (part: object) => boolean): boolean {
+  const parts = new Set(hasProperties(value) ? [value] : []);
+  for (const part of parts) {
+    if (isWanted(part)) return true;
+    for (const inner of partsOf(part)) {
+      if (parts.size === searchedMax) break;
+      if (hasProperties(inner)) parts.add(inner);
+    }
+  }
+  return false;
+}
+
+function partsOf(value: object): Iterable<unknown> {
+  if (Array.isArray(value) || types.isMap(value) || types.isSet(value)) return value.values();
+  if (!isRecord(value)) return [];
+  return Object.keys(value).map(
+    (key): unknown => Object.getOwnPropertyDescriptor(value, key)?.value,
+  );
+}
+
+/** Whether a value is a client beyond doubt. Data may have methods too, as a decimal number has, but none that is `async`. */
+export function hasAsyncMethods(value: object): boolean {
+  return (
+    isRecord(value) &&
+    methodsOf(value).some((name) => types.isAsyncFunction(Reflect.get(value, name)))
+  );
 }
 
 /** Such as `{ users: { find() { … } } }`. */
@@ -53,7 +90,8 @@ function isPlain(value: object): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-function hasMethods(value: object): boolean {
+/** Whether an object has methods besides those of all objects. */
+export function hasMethods(value: object): boolean {
   return methodsOf(value).next().done !== true;
 }
 

@@ -222,6 +222,29 @@ export function changesFiles(file: string, name: string): boolean {
   return /^node:(?:internal\/)?fs/.test(file) && changes.test(name);
 }
 
+/**
+ * The native functions through which `node:fs` changes files, each with a test of its arguments. Node looks them up for each
+ * call, so a wrapper also sees the calls of a function that a module has saved.
+ */
+export function fileChangers(): readonly (readonly [
+  binding: object,
+  name: string,
+  changes: (given: readonly unknown[]) => boolean,
+])[] {
+  const binding = (process as unknown as { binding: (name: string) => object }).binding('fs');
+  const { O_WRONLY, O_RDWR } = process.getBuiltinModule('node:fs').constants;
+  const tests: Record<string, (given: readonly unknown[]) => boolean> = {
+    open: ([, flags]) => (Number(flags) & (O_WRONLY | O_RDWR)) !== 0,
+    // A write without a position goes to a log or a pipe, unless the task has opened the file itself.
+    writeBuffer: (given) => typeof given[4] === 'number',
+    writeBuffers: (given) => typeof given[2] === 'number',
+    writeString: (given) => typeof given[2] === 'number',
+  };
+  return Object.keys(binding)
+    .filter((name) => name in tests || name.startsWith('cpSync') || changesFiles('node:fs', name))
+    .map((name) => [binding, name, tests[name] ?? (() => true)]);
+}
+
 /** Whether a file implements `import()`, in Node or in Vitest. */
 export function isImporter(file: string): boolean {
   return (

@@ -210,7 +210,7 @@ export const wrappedData: SearchNote = {
   topic: 'data',
   why: 'a wrapped Map or Set has no steps',
   kind: 'gap',
-  text: 'The methods of a wrapped Map or Set are synchronous, so they are not steps. Wrap an object with asynchronous methods instead.',
+  text: 'The methods of a wrapped Map or Set are synchronous, so they are not steps, and the clients in it are not wrapped. Wrap each of these clients, or an object with asynchronous methods.',
 };
 
 /** Said if a task keeps going on by itself while the process seems idle. */

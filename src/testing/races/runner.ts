@@ -26,6 +26,7 @@ import type { World } from './public-types.ts';
 import { withoutValues } from './wire/wire-notes.ts';
 import { ScheduledWorld } from './world.ts';
 import { beginsTransaction, ClientWrapper } from './wrap.ts';
+import { watchCheckouts } from './wrapped-connections.ts';
 
 /** What happened in one schedule. */
 export interface ScheduleOutcome {
@@ -81,6 +82,7 @@ export class ScheduleRunner {
   readonly #activity: Activity;
   readonly #sockets: Sockets;
   readonly #restoreClocks: () => void;
+  readonly #endCheckoutsWatch: (() => void) | undefined;
   #endEffectsWatch: (() => void) | undefined;
   #schedule: Schedule | undefined;
   #isFirst = true;
@@ -100,6 +102,8 @@ export class ScheduleRunner {
     this.#sockets = new Sockets(this.#activity, settings.ignorePorts);
     this.#mocks = new MockedHttp(this.#sockets, settings.ignorePorts);
     this.#connectionUse = new ConnectionUse();
+    if (settings.failures.kills > 0)
+      this.#endCheckoutsWatch = watchCheckouts((client) => this.#clients.isDriver(client));
     this.#restoreClocks = controlClocks({
       now: () => {
         this.#slowRequests.noteClockRead();
@@ -113,6 +117,7 @@ export class ScheduleRunner {
     this.#isClosed = true;
     this.#schedule?.fail(new SetupError('The search has ended.'));
     this.#endEffectsWatch?.();
+    this.#endCheckoutsWatch?.();
     this.#restoreClocks();
     this.#clients.restore();
     this.#mocks.close();
@@ -253,9 +258,8 @@ export class ScheduleRunner {
     const world = new ScheduledWorld(schedule, this.#clients);
     this.#schedule = schedule;
     this.#sockets.checksPools = this.#isFirst;
-    this.#clients.hasLearned = false;
     this.#mocks.hasLearned = false;
-    this.#clients.earlyCalls.clear();
+    this.#clients.beginSchedule();
     setHost(schedule);
     const failure = await this.#failureOf(schedule, world);
     const error = failure?.error;

@@ -24,6 +24,10 @@ export const latestFormat = {
   watchesMocks: true,
   /** Whether a wrapped spy, such as `vi.fn()`, is judged by its implementation, and so can be a step. */
   schedulesSpies: true,
+  /** Whether `wrap` reaches clients in containers, iterators, `using`, and lazy queries that a callback returns. */
+  wrapsIndirectCalls: true,
+  /** Whether only a library's class can be a driver. Otherwise, so can any class that looks like one. */
+  locatesDrivers: true,
   /** Whether a server's timeout for a blocked request is a timer of the task. */
   controlsServerTimeouts: true,
   /** Whether `performance.now()` and `process.hrtime()` follow sleeps and pauses. */
@@ -52,7 +56,13 @@ export const latestFormat = {
 };
 
 /** Edition 2, such as `[-3, 1, 2]`. */
-const secondFormat: ScheduleFormat = { ...latestFormat, closesFakes: true, schedulesSpies: false };
+const secondFormat: ScheduleFormat = {
+  ...latestFormat,
+  closesFakes: true,
+  schedulesSpies: false,
+  wrapsIndirectCalls: false,
+  locatesDrivers: false,
+};
 
 /** Pairs without an edition, such as `[-3, 1]`. */
 const pairsFormat: ScheduleFormat = {

@@ -161,7 +161,12 @@ export class Schedule implements TaskHost {
     const { last } = this.#turns;
     if (last !== undefined && last.state !== 'killed') return last;
     const alive = this.#tasks.find(({ state }) => state !== 'killed');
-    return alive ?? Object.assign(this.#newTask('test', undefined), { state: 'ended' });
+    return alive ?? this.addEndedTask('test');
+  }
+
+  /** Adds a task without a function, to own calls and timers that belong to no other task. */
+  addEndedTask(name: string): Task {
+    return Object.assign(this.#newTask(name, undefined), { state: 'ended' });
   }
 
   noteChange(task: Task): void {
@@ -264,12 +269,27 @@ export class Schedule implements TaskHost {
     while (this.#wakeKilled()) await this.#settle().catch(() => undefined);
   }
 
-  /** Lets a killed task that sleeps go on, so that it returns its connection. False if there is none. */
+  /** Takes one step toward freeing the real connections of killed tasks. False if there is nothing left to try. */
   #wakeKilled(): boolean {
-    const isWoken =
-      this.usesSockets && this.#wakeCount < killedSleepsMax && this.time.wakeKilled(this.isOver);
-    if (isWoken) this.#wakeCount += 1;
-    return isWoken;
+    if (!this.usesSockets) return false;
+    if (this.#wakeCount < killedSleepsMax && this.time.wakeKilled(this.isOver)) {
+      this.#wakeCount += 1;
+      return true;
+    }
+    for (const task of this.#tasks.filter(({ state }) => state === 'killed')) {
+      const cleanUp = this.isOver ? task.postponed.shift() : undefined;
+      if (cleanUp !== undefined) {
+        Promise.try(() => runIn({ task, client: { timerCount: 0 } }, cleanUp)).catch(
+          () => undefined,
+        );
+        return true;
+      }
+      if (task.checkouts.size === 0) continue;
+      for (const close of task.checkouts.values()) close();
+      task.checkouts.clear();
+      return true;
+    }
+    return false;
   }
 
   /** The test itself may wait for the connection of a killed task. */
@@ -278,8 +298,9 @@ export class Schedule implements TaskHost {
       if (this.isOver || this.isRunning) return;
       if (this.#settings.sockets.away.length > 0 || this.#wakeKilled()) this.#wakeKilledLater();
     };
-    if (this.#tasks.some(({ state, hasReturned }) => state === 'killed' && !hasReturned))
-      setTimeout(wake, stuckTestMs).unref();
+    const mayHoldConnection = ({ state, hasReturned, checkouts }: Task) =>
+      state === 'killed' && (!hasReturned || checkouts.size > 0);
+    if (this.#tasks.some(mayHoldConnection)) setTimeout(wake, stuckTestMs).unref();
   }
 
   #newTask(name: string, place: CallSite | undefined): Task {

@@ -92,6 +92,10 @@ export class Task {
   isWaiting = false;
   readonly calls: PendingCall[] = [];
   readonly loops: LoopFinder;
+  /** The real connections that it has taken from pools and not returned, each with a function that closes it. */
+  readonly checkouts = new Map<object, () => void>();
+  /** Cleanup that a kill has skipped, and that may close a real connection. It runs when the test no longer looks. */
+  readonly postponed: (() => unknown)[] = [];
   readonly #atKill = new Set<() => void | Promise<void>>();
 
   constructor({ name, index, place, host }: Pick<Task, 'name' | 'index' | 'place' | 'host'>) {
@@ -162,6 +166,8 @@ export class Task {
 export interface ClientCall {
   /** The client has written to a socket whose requests are steps. */
   readonly noteRequest?: () => void;
+  /** Set if the call is no step: it has returned without waiting for its turn, or it is an effect of `onKill`. */
+  kind?: 'synchronous' | 'kill effect';
   /** How many of its timers have fired as part of its step. */
   timerCount: number;
 }

@@ -106,7 +106,9 @@ export class VirtualTime {
     const owner = ownerOf(file ?? '');
     if (typeof context !== 'object') return owner === 'user' ? watchTestTimer(node) : undefined;
     const isUpkeep = node.repeats || node.delayMs > driverDelayMaxMs || this.#isInDriverTimer;
-    const { task, client } = context;
+    const { task } = context;
+    // The timer of a kill effect belongs to no step, so it fires even after the tasks have ended.
+    const client = context.client?.kind === 'kill effect' ? undefined : context.client;
     const dueAt = this.now + node.delayMs;
     if (owner === 'driver' && isUpkeep) {
       const setAt = task.host.stepCount;

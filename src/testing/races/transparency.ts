@@ -1,5 +1,8 @@
 import { Socket } from 'node:net';
+import { fileOf, isLibrary } from './call-sites.ts';
+import { codeOf } from './client-shapes.ts';
 import { socketSide } from './node-internals.ts';
+import { currentFormat } from './schedule-format.ts';
 
 /** How far to look for a socket in a client. Prisma's is eight objects deep. */
 const searchMax = { depth: 10, objects: 3000 };
@@ -12,21 +15,21 @@ export class SocketClients {
 
   /** Whether a client is a driver, or an ORM on top of one, that talks to a server. */
   has(client: object): boolean {
-    if (!isDriver(client)) return false;
+    if (!looksLikeDriver(client)) return false;
     const kind = kindOf(client);
     if (!this.#searched.has(kind) && holdsSocket(client)) this.#kinds.add(kind);
     this.#searched.add(kind);
-    return this.#kinds.has(kind);
+    return this.#kinds.has(kind) && !isUsersOwn(client);
   }
 
   /** A client has written to a socket. */
   add(client: object): void {
-    if (isDriver(client)) this.#kinds.add(kindOf(client));
+    if (looksLikeDriver(client)) this.#kinds.add(kindOf(client));
   }
 }
 
 /** Other objects, such as the user's repositories, may have methods with a socket and methods without. */
-function isDriver(client: object): boolean {
+function looksLikeDriver(client: object): boolean {
   if (typeof client === 'function') return true;
   const prototype: unknown = Object.getPrototypeOf(client);
   const isLiteral = prototype === null || Object.getPrototypeOf(prototype) === null;
@@ -34,6 +37,19 @@ function isDriver(client: object): boolean {
     '$transaction' in client ||
     (!isLiteral && ['on', 'query', 'transaction'].some((name) => name in client))
   );
+}
+
+/** By source text, because a test may declare its classes anew for each schedule. */
+const libraryClasses = new Map<string, boolean>();
+
+/** Whether no library has made a client, although it holds a socket. Its other methods may be those of a fake. */
+function isUsersOwn(client: object): boolean {
+  if (!currentFormat().locatesDrivers || kindOf(client) === client) return false;
+  const { constructor } = client;
+  return !libraryClasses.getOrInsertComputed(codeOf(constructor), () => {
+    const file = fileOf(constructor);
+    return file === undefined || isLibrary(file);
+  });
 }
 
 /** A test may make a new client for each schedule. */

@@ -1,18 +1,20 @@
 /** Notices the calls of tasks that no asynchronous hook sees, so that a search which can't control them isn't complete. */
 import childProcess from 'node:child_process';
-import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { runInThisContext } from 'node:vm';
 import { wrapInvisibly } from '../../base/global-wrappers.ts';
 import { scheduleClock, unwrappedClocks } from './schedule-clock.ts';
-import { callers, isLibrary } from './call-sites.ts';
+import { callers, inspectorId, isLibrary } from './call-sites.ts';
 import { isClass, methodsOf } from './client-shapes.ts';
-import { changesFiles } from './node-internals.ts';
+import { fileChangers } from './node-internals.ts';
 import { earlyClock, synchronousCall, type SearchNote } from './notes.ts';
-import { ownTask } from './task.ts';
+import { currentContext, ownTask } from './task.ts';
 
-/** A function, and what it gives access to. */
-type Effect = readonly [holder: object, name: string, what: string];
+/** A function, and what a call with some arguments gives access to. Undefined if that call is harmless. */
+type Effect = readonly [
+  holder: object,
+  name: string,
+  what: (given: readonly unknown[]) => string | undefined,
+];
 
 /**
  * Watches the synchronous calls that reach data outside the process. Tasks can't be interrupted between such calls,
@@ -23,9 +25,11 @@ export function watchSynchronousEffects(): () => void {
     const original = Reflect.get(holder, name) as () => unknown;
     const wrapper = wrapInvisibly(original, {
       apply: (_, self, given): unknown => {
-        const task = ownTask();
-        const isInStep = task?.calls.some(({ state }) => state === 'begun');
-        if (task?.host.isRunning && !isInStep) task.host.note(synchronousCall(task.name, what));
+        const context = currentContext();
+        const { task, client } = typeof context === 'object' ? context : {};
+        const isInStep = client !== undefined && client.kind !== 'synchronous';
+        const reached = task?.host.isRunning && !isInStep ? what(given) : undefined;
+        if (reached !== undefined) task?.host.note(synchronousCall(task.name, reached));
         return Reflect.apply(original, self, given);
       },
     });
@@ -41,18 +45,18 @@ export function watchSynchronousEffects(): () => void {
 
 function listEffects(): readonly Effect[] {
   const synchronous = (module: object) => Object.keys(module).filter((one) => one.endsWith('Sync'));
-  // Logs are written to descriptors.
-  const ofFiles = synchronous(fs).filter(
-    (name) => changesFiles('node:fs', name) && !/^writev?Sync$/.test(name),
-  );
   const { DatabaseSync, StatementSync } = process.getBuiltinModule('node:sqlite');
   // Node doesn't export this class.
   const database = new DatabaseSync(':memory:');
   const tagStore = { prototype: Object.getPrototypeOf(database.createTagStore()) as object };
   database.close();
   return [
-    ...ofFiles.map((name): Effect => [fs, name, `fs.${name}`]),
-    ...synchronous(childProcess).map((name): Effect => [childProcess, name, name]),
+    ...fileChangers().map(([binding, name, changes]): Effect => [
+      binding,
+      name,
+      (given) => (changes(given) ? synchronousFileCall() : undefined),
+    ]),
+    ...synchronous(childProcess).map((name): Effect => [childProcess, name, () => name]),
     ...[DatabaseSync, StatementSync, tagStore].flatMap((type) =>
       effectsOfClass(type, 'node:sqlite'),
     ),
@@ -60,8 +64,18 @@ function listEffects(): readonly Effect[] {
   ];
 }
 
+/** The synchronous function of `node:fs` that is running, if any. The asynchronous ones use the same binding. */
+function synchronousFileCall(): string | undefined {
+  const stack = callers();
+  const end = stack.findIndex(({ file }) => !/^node:(?:internal\/)?fs/.test(file));
+  const call = stack
+    .slice(0, end < 0 ? undefined : end)
+    .findLast(({ name }) => name.endsWith('Sync'));
+  return call && `fs.${call.name}`;
+}
+
 function effectsOfClass({ prototype }: { readonly prototype: object }, what: string) {
-  return [...new Set(methodsOf(prototype))].map((name): Effect => [prototype, name, what]);
+  return [...new Set(methodsOf(prototype))].map((name): Effect => [prototype, name, () => what]);
 }
 
 /** The classes of the loaded addons, such as `better-sqlite3`. A plain function, such as a hash, holds no database. */
@@ -104,14 +118,7 @@ export function watchCalls(functions: readonly object[], onCall: () => void): ()
     session.post('Debugger.resume');
   });
   session.post('Debugger.enable');
-  // The inspector sees only the main context, and Jest runs tests in another one. It answers before `post` returns.
-  const main = runInThisContext('globalThis') as { faultline$$watched?: object };
-  for (const code of functions) {
-    main.faultline$$watched = code;
-    session.post('Runtime.evaluate', { expression: 'faultline$$watched' }, (_, { result }) =>
-      session.post('Debugger.setBreakpointOnFunctionCall', { objectId: result.objectId }),
-    );
-  }
-  delete main.faultline$$watched;
+  for (const code of functions)
+    session.post('Debugger.setBreakpointOnFunctionCall', { objectId: inspectorId(session, code) });
   return () => session.disconnect();
 }

@@ -35,8 +35,15 @@ export class ScheduledWorld implements World {
     this.#clients.intercept(client);
   };
 
-  readonly onKill: World['onKill'] = (effect) =>
-    ownTask()?.atKill(() => runIn('scheduler', effect)) ?? (() => undefined);
+  readonly onKill: World['onKill'] = (effect) => {
+    const owner = ownTask();
+    if (owner === undefined) return () => undefined;
+    return owner.atKill(() => {
+      // The timers of a killed task never fire, so the effect needs a task of its own.
+      const task = this.#schedule.addEndedTask(`onKill of ${owner.name}`);
+      return runIn({ task, client: { kind: 'kill effect', timerCount: 0 } }, effect);
+    });
+  };
 
   readonly start: World['start'] = (name, task) => {
     if (this.#started.has(name)) throw new Error(`Two tasks have the name "${name}". Rename one.`);

@@ -6,22 +6,27 @@ import {
   isClass,
   isClient,
   isSpy,
+  isRecord,
+  hasAsyncMethods,
+  hasMethods,
+  hasPart,
   hasProperties,
   methodsOf,
-  type Spy,
 } from './client-shapes.ts';
 import { describeCall } from './labels.ts';
 import { poolTransaction, unscheduledCallback, wrappedData } from './notes.ts';
 import { callers, currentCallSite, isLibrary } from './call-sites.ts';
 import { currentFormat } from './schedule-format.ts';
-import { callingTask, currentContext, currentHost, isOutside, runIn } from './task.ts';
+import { callingTask, currentContext, currentHost, isOutside, ownTask, runIn } from './task.ts';
 import type { ClientCall, Task } from './task.ts';
 import { SocketClients } from './transparency.ts';
 import {
+  blankResult,
   breakConnection,
   closeWithTask,
-  isInRealTransaction,
+  isPool,
   noteCall,
+  untilKilled,
 } from './wrapped-connections.ts';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
@@ -34,6 +39,15 @@ const paces = new Map<string, Pace>();
 const paceKeys = new WeakMap<object, string>();
 
 const originals = new WeakMap<object, object>();
+
+/** The methods that `using` and `for await` call. Those of other symbols only describe or convert an object. */
+const implicitMethods = new Set<PropertyKey>([
+  Symbol.dispose,
+  Symbol.asyncDispose,
+  Symbol.asyncIterator,
+]);
+
+let searchCount = 0;
 
 /** Methods that keep their callback for later events. */
 const listens = /^(?:on|once|off|subscribe|watch\w*|(?:add|prepend|remove)\w*Listener)$/;
@@ -60,15 +74,39 @@ export class ClientWrapper {
   /** For each task, the function that a client gets for a callback. It must be the same for `on` and `off`. */
   readonly #callbacks = new WeakMap<object, WeakMap<Task, AnyFunction>>();
   readonly #lastCallbacks = new WeakMap<object, AnyFunction>();
+  /** How the test has reached each client, such as `1 2.users.find`: the search, the call of `wrap`, and the keys. */
+  readonly #paths = new WeakMap<object, string>();
+  readonly #search = (searchCount += 1);
+  #rootCount = 0;
+
+  beginSchedule(): void {
+    this.hasLearned = false;
+    this.earlyCalls.clear();
+    this.#rootCount = 0;
+  }
 
   wrap<Client>(client: Client): Client {
     if (types.isMap(client) || types.isSet(client)) currentHost()?.note(wrappedData);
     this.hasOneConnection ||= hasProperties(client) && 'execProtocolRaw' in client;
-    return this.#wrapped(client) as Client;
+    const path = this.#nextRoot();
+    // A container may hand out its clients through getters, which no search calls.
+    if (isRecord(client) && currentFormat().wrapsIndirectCalls)
+      return this.#proxy(client, path) as Client;
+    return this.#wrapped(client, path, isClient) as Client;
+  }
+
+  #nextRoot(): string {
+    this.#rootCount += 1;
+    return `${this.#search} ${this.#rootCount}`;
+  }
+
+  #pathOf(owner: unknown, name: PropertyKey): string {
+    return `${hasProperties(owner) ? this.#paths.get(owner) : ''}.${String(name)}`;
   }
 
   /** Makes steps of the calls of this very object, for code that imports its client. */
   intercept(client: object): void {
+    this.#paths.getOrInsert(client, this.#nextRoot());
     if (this.#intercepted.has(client) || this.#isTransparent(client)) return;
     this.hasOneConnection ||= 'execProtocolRaw' in client;
     const replaced: string[] = [];
@@ -100,26 +138,42 @@ export class ClientWrapper {
     syncBuiltinESMExports();
   }
 
-  /** What a client returns, with the clients in it wrapped. Data stays as it is. */
-  #wrapped(value: unknown): unknown {
+  /**
+   * What a client returns, with the clients in it wrapped. Data stays as it is.
+   *
+   * @param isInner - Recognizes a client deep inside the value.
+   */
+  #wrapped(
+    value: unknown,
+    path: string,
+    isInner: (part: object) => boolean = hasAsyncMethods,
+  ): unknown {
+    if (isClient(value)) return this.#proxy(value, path);
+    const holdsClient =
+      currentFormat().wrapsIndirectCalls &&
+      hasPart(value, (part) => !originals.has(part) && isInner(part));
     if (Array.isArray(value)) {
-      return value.some((item) => isClient(item))
-        ? value.map((item) => this.#wrapped(item))
+      return holdsClient || value.some((item) => isClient(item))
+        ? value.map((item, index) => this.#wrapped(item, `${path}.${index}`, isInner))
         : value;
     }
-    return isClient(value) ? this.#proxy(value) : value;
+    if (!holdsClient) return value;
+    if (isRecord(value)) return this.#proxy(value, path);
+    currentHost()?.note(wrappedData);
+    return value;
   }
 
   #isTransparent(client: object): boolean {
     return currentFormat().schedulesRequests && this.#socketClients.has(client);
   }
 
-  #proxy(client: object): object {
+  #proxy(client: object, path: string): object {
     if (originals.has(client) || this.#isTransparent(client)) return client;
     let proxy = this.#proxies.get(client);
     if (proxy === undefined) {
       proxy =
         typeof client === 'function' ? this.#function(client as AnyFunction) : this.#object(client);
+      this.#paths.getOrInsert(client, path);
       this.#proxies.set(client, proxy);
       originals.set(proxy, client);
     }
@@ -133,7 +187,11 @@ export class ClientWrapper {
     return new Proxy(target, {
       get: (_, name) => {
         const value: unknown = Reflect.get(client, name, client);
-        if (typeof value !== 'function') return this.#wrapped(value);
+        if (typeof value !== 'function') {
+          // The fields of a client are its data, but those of a container are clients.
+          const isInner = hasProperties(value) && hasMethods(client) ? hasAsyncMethods : isClient;
+          return this.#wrapped(value, this.#pathOf(client, name), isInner);
+        }
         if (name === 'constructor') return value;
         const known = methods.get(name);
         if (known?.from === value) return known.method;
@@ -146,7 +204,10 @@ export class ClientWrapper {
   }
 
   #method(client: object, method: AnyFunction, name: PropertyKey): AnyFunction {
-    if (typeof name === 'symbol') return method.bind(client);
+    if (typeof name === 'symbol') {
+      const isCall = implicitMethods.has(name) && currentFormat().wrapsIndirectCalls;
+      return isCall ? this.#function(method, client, name.description) : method.bind(client);
+    }
     if (name === 'then') return this.#lazyResult(client, method);
     const then: unknown = name === 'catch' || name === 'finally' ? Reflect.get(client, 'then') : 0;
     if (typeof then === 'function') {
@@ -166,7 +227,7 @@ export class ClientWrapper {
         if (!isOwn || typeof key === 'symbol') return value;
         return typeof value === 'function'
           ? this.#method(run, value as AnyFunction, key)
-          : this.#wrapped(value);
+          : this.#wrapped(value, this.#pathOf(run, key));
       },
     });
   }
@@ -190,7 +251,7 @@ export class ClientWrapper {
               begin: () => runIn({ task, client: this.#clientCall(key, query) }, begin),
             });
       return result
-        .then((value) => this.#wrapped(value))
+        .then((value) => this.#wrapped(value, this.#pathOf(query, 'then')))
         .then(resolve as (value: unknown) => unknown, reject as (error: unknown) => unknown);
     };
     return wrapper;
@@ -199,8 +260,10 @@ export class ClientWrapper {
   #call(made: MadeCall): unknown {
     const { run, self, args, name } = made;
     const task = callingTask();
-    if (isSpy(run)) nameSpy(run, name);
+    this.#nameOpaque(made);
     const key = paceKey(run, args);
+    if (task?.state === 'killed' && !task.host.format.closesFakes && !this.isDriver(self))
+      return this.#skip(task, made);
     if (task === undefined || this.#socketFunctions.has(key)) return this.#callAtOnce(task, made);
     const client = hasProperties(self) ? self : undefined;
     if (
@@ -221,14 +284,34 @@ export class ClientWrapper {
     if (pace === 'async') return this.#step(task, made, () => begin(args));
     if (pace === 'callback' && task.host.format.schedulesCallbacks)
       return this.#callbackStep(task, made, begin);
-    // If the tasks use sockets, a killed one unwinds to return its connections. That must not reach a fake.
-    const isReal = () =>
-      client !== undefined && (this.#isDriver(client) || this.#usesSocket(client));
-    if (task.state === 'killed' && !task.host.format.closesFakes && !isReal()) return undefined;
+    call.kind = 'synchronous';
     const value = this.#probe(task, made, call, begin);
     const isAsync = types.isPromise(value) && !isLazy(value);
     if (isAsync) this.#learn(key, 'async');
-    return this.#result(task, value);
+    return this.#result(task, made, value);
+  }
+
+  /** Gives a function whose code says nothing about it, such as a spy or a bound method, a pace key of its own. */
+  #nameOpaque({ run, self, name }: MadeCall): void {
+    // A test may change the implementation of a spy between two calls.
+    const implementation = isSpy(run) ? run.getMockImplementation?.() : undefined;
+    const isNative = currentFormat().schedulesSpies && codeOf(run).endsWith('[native code] }');
+    if (implementation !== undefined) paceKeys.set(run, `${name} ${codeOf(implementation)}`);
+    else if (isSpy(run) || isNative) paceKeys.set(run, this.#pathOf(self ?? run, name));
+  }
+
+  /** If the tasks use sockets, a killed one unwinds to close its connections. Its calls must not reach a fake. */
+  #skip(task: Task, made: MadeCall): unknown {
+    const { run, self, args, name } = made;
+    const key = paceKey(run, args);
+    const isRequest = this.#socketFunctions.has(key);
+    if (isRequest || (hasProperties(self) && this.#usesSocket(self))) {
+      if (hasProperties(self)) noteCall(self, name);
+      task.postponed.push(() => run.apply(self, args.map(original)));
+    }
+    const pace = paces.get(key) ?? declaredPace(run);
+    if (pace === 'callback') return this.#callbackStep(task, made, () => undefined);
+    return pace === 'async' ? this.#step(task, made, () => undefined) : blankResult(task);
   }
 
   #callAtOnce(task: Task | undefined, made: MadeCall): unknown {
@@ -240,10 +323,11 @@ export class ClientWrapper {
     noteIfOutside(name, value);
     const isOfTest = task === undefined && currentContext() === undefined;
     if (!isOfTest || !types.isPromise(value) || isLazy(value))
-      return this.#result(undefined, value);
+      return this.#result(undefined, made, value);
     this.earlyCalls.add(made);
     return this.#result(
       undefined,
+      made,
       value.finally(() => this.earlyCalls.delete(made)),
     );
   }
@@ -264,7 +348,8 @@ export class ClientWrapper {
     return { noteRequest, timerCount: 0 };
   }
 
-  #step(task: Task, { self, args, name }: MadeCall, begin: () => unknown): Promise<unknown> {
+  #step(task: Task, made: MadeCall, begin: () => unknown): Promise<unknown> {
+    const { self, args, name } = made;
     const client = hasProperties(self) ? self : undefined;
     const { label, access } = describeCall(name, args);
     return task.call({
@@ -277,7 +362,7 @@ export class ClientWrapper {
         if (name === 'connect' && client !== undefined && !isClient(value)) {
           this.#closeWithTask(task, client);
         }
-        return this.#received(task, value);
+        return this.#received(task, made, value);
       },
     });
   }
@@ -339,25 +424,25 @@ export class ClientWrapper {
     return returned.value;
   }
 
-  #result(task: Task | undefined, value: unknown): unknown {
-    if (!types.isPromise(value) || isLazy(value)) return this.#wrapped(value);
-    return value.then((result) => this.#received(task, result));
+  #result(task: Task | undefined, made: MadeCall, value: unknown): unknown {
+    if (!types.isPromise(value) || isLazy(value)) return this.#received(undefined, made, value);
+    return value.then((result) => this.#received(task, made, result));
   }
 
-  /** The result of an asynchronous call. */
-  #received(task: Task | undefined, value: unknown): unknown {
+  /** The result of a call. A task owns the connection that an asynchronous call gives it. */
+  #received(task: Task | undefined, { run, self, name }: MadeCall, value: unknown): unknown {
     if (task !== undefined && isClient(value)) this.#closeWithTask(task, value);
-    return this.#wrapped(value);
+    return this.#wrapped(value, this.#pathOf(self ?? run, name));
   }
 
   #closeWithTask(task: Task, client: object): void {
-    const isDriver = task.host.format.closesFakes || this.#isDriver(client);
+    const isDriver = task.host.format.closesFakes || this.isDriver(client);
     if (isDriver || this.#usesSocket(client)) closeWithTask(task, client, isDriver);
   }
 
   /** Whether closing a client only frees a socket or a file descriptor. */
-  #isDriver(client: object): boolean {
-    return this.#socketClients.has(client) || isFileHandle(client);
+  isDriver(client: unknown): boolean {
+    return hasProperties(client) && (this.#socketClients.has(client) || isFileHandle(client));
   }
 
   /** Whether a method of a client has written to a socket. */
@@ -373,10 +458,15 @@ export class ClientWrapper {
     const known = this.#callbacks.get(arg) ?? new WeakMap<Task, AnyFunction>();
     this.#callbacks.set(arg, known);
     const inTask: AnyFunction = (...args) => {
-      const work = () => (arg as AnyFunction)(...args.map((one) => this.#wrapped(one)));
-      const result = runIn({ task }, work);
-      if (!types.isPromise(result)) return result;
-      return untilKilled(task, result, task.host.format.closesFakes || isInRealTransaction());
+      if (task.state === 'killed' && !task.host.format.closesFakes) {
+        // The task's own call waits for its callback. An event of another task just has one listener less.
+        return ownTask() === task ? untilKilled(task, Promise.resolve()) : undefined;
+      }
+      const given = () =>
+        args.map((one, index) => this.#wrapped(one, `${paceKey(arg as AnyFunction, [])}.${index}`));
+      const result = runIn({ task }, () => (arg as AnyFunction)(...given()));
+      if (types.isPromise(result)) return untilKilled(task, result);
+      return task.host.format.wrapsIndirectCalls ? awaitedInTask(task, result) : result;
     };
     if (!known.has(task)) known.set(task, inTask);
     this.#lastCallbacks.set(arg, known.get(task) ?? inTask);
@@ -408,26 +498,16 @@ function noteIfOutside(name: string, result: unknown): void {
   if (!file.startsWith('node:') && !isLibrary(file)) currentHost()?.noteOutsider(name);
 }
 
-/** Whether each query may use another connection. */
-function isPool(client: object): boolean {
-  return ['totalCount', 'getConnection'].some((name) => name in client) && 'query' in client;
-}
-
-/**
- * The result of a task's callback, for the client that waits for it. If the task is killed, a real transaction gets an
- * error, so that it rolls back. A fake waits forever, or its `catch` and `finally` blocks would clean up after the task.
- * Only the tasks that the end of a schedule stops may clean up, because the test no longer looks.
- */
-function untilKilled(task: Task, result: Promise<unknown>, rollsBack: boolean): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const forget = task.atKill(() => {
-      if (rollsBack || task.host.isOver) reject(new Error(`${task.name} was killed.`));
-    });
-    const settle = () => {
-      forget();
-      if (task.state !== 'killed') resolve(result);
-    };
-    result.then(settle, settle);
+/** Makes a wrapped lazy query that a callback returns a step of the task, although the client is the one to await it. */
+function awaitedInTask(task: Task, query: unknown): unknown {
+  if (!hasProperties(query) || !originals.has(query) || !('then' in query)) return query;
+  const then: PromiseLike<unknown>['then'] = (resolve, reject) =>
+    untilKilled(
+      task,
+      runIn({ task }, () => Promise.resolve(query)),
+    ).then(resolve, reject);
+  return new Proxy(query, {
+    get: (_, key): unknown => (key === 'then' ? then : Reflect.get(query, key)),
   });
 }
 
@@ -461,12 +541,8 @@ function paceKey(run: AnyFunction, args: readonly unknown[]): string {
   return typeof args.at(-1) === 'function' ? `callback ${text}` : text;
 }
 
-/** Gives a spy a pace key of its own. A test may change its implementation between two calls. */
-function nameSpy(spy: Spy, name: string): void {
-  paceKeys.set(spy, `${name} ${codeOf(spy.getMockImplementation?.() ?? spy)}`);
-}
-
 function declaredPace(run: AnyFunction): Pace {
+  if (types.isGeneratorFunction(run) && currentFormat().wrapsIndirectCalls) return 'sync';
   return types.isAsyncFunction(run) || run.name === 'fetch' ? 'async' : 'sync';
 }
 

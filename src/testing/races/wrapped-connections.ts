@@ -1,9 +1,11 @@
 /**
- * Closes the real connections that a task has got from a wrapped client, as the operating system does for a killed
- * process. A fake is never closed, because its `close` or `release` may do work that a killed task can't.
+ * Closes the real connections of a killed task, as the operating system does for a killed process. A fake is never closed,
+ * because its `close` or `release` may do work that a killed task can't.
  */
-import { callers, isLibrary } from './call-sites.ts';
-import { runIn, type Task, type TaskContext } from './task.ts';
+import { EventEmitter } from 'node:events';
+import { awaiters, callers, isLibrary, type Caller } from './call-sites.ts';
+import { hasProperties } from './client-shapes.ts';
+import { killedMessage, ownTask, runIn, type Task } from './task.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -18,16 +20,55 @@ const opened = new WeakMap<object, { readonly forget: () => void; readonly isDri
 /**
  * Closes a connection when the task is killed: its transaction rolls back.
  *
- * @param isDriver - If not, it is the user's own layer around a connection. Its requests fail like those of the task.
+ * @param isDriver - If not, it is the user's own layer around a connection, and is closed only after the test.
  */
 export function closeWithTask(task: Task, client: object, isDriver: boolean): void {
   if (opened.has(client) || methodOf(client, closers) === undefined) return;
+  const closeAll = () => close(client, [...aborters, ...closers]);
   const forget = task.atKill(async () => {
     opened.delete(client);
-    const context = isDriver ? 'scheduler' : { task, client: { timerCount: 0 } };
-    await close(client, [...aborters, ...closers], context);
+    if (isDriver) await runIn('scheduler', closeAll);
+    else task.postponed.push(closeAll);
   });
   opened.set(client, { forget, isDriver });
+}
+
+/**
+ * Tells each task which connections it has taken from the pools of `pg` and `mysql2`, and so of the ORMs on top of them. A
+ * killed task may never return them, and closing the socket doesn't free its place. Returns a function that ends the watch.
+ */
+export function watchCheckouts(isDriver: (client: object) => boolean): () => void {
+  const holders = new WeakMap<object, Task>();
+  const note = (event: unknown, client: object) => {
+    holders.get(client)?.checkouts.delete(client);
+    const task = ownTask();
+    if (event === 'release' || task === undefined || task.host.format.closesFakes) return;
+    holders.set(client, task);
+    task.checkouts.set(client, () => {
+      if (!isDriver(client)) return;
+      void runIn('scheduler', () => close(client, closers));
+      // A query that the end of the connection interrupts releases it again, and `pg` would throw.
+      Reflect.set(client, 'release', () => undefined);
+    });
+  };
+  const { prototype } = EventEmitter;
+  const original = Reflect.get(prototype, 'emit') as Method;
+  function emit(this: object, ...args: unknown[]): unknown {
+    const [event] = args;
+    const client = args.at(-1);
+    if ((event === 'acquire' || event === 'release') && hasProperties(client) && isPool(this))
+      note(event, client);
+    return original.apply(this, args);
+  }
+  Reflect.set(prototype, 'emit', emit);
+  return () => {
+    if (Reflect.get(prototype, 'emit') === emit) Reflect.set(prototype, 'emit', original);
+  };
+}
+
+/** Whether each query may use another connection. */
+export function isPool(client: object): boolean {
+  return ['totalCount', 'getConnection'].some((name) => name in client) && 'query' in client;
 }
 
 /** Forgets a connection that the task closes, because another task may use it next. */
@@ -38,32 +79,73 @@ export function noteCall(client: object, method: string): void {
 }
 
 /**
- * Whether the running callback is the body of a transaction of PGlite or of a database library. Such a transaction
- * rolls back only if its callback rejects.
+ * The result of a task's callback, for the client that waits for it. If the task is killed, a real transaction gets an
+ * error, so that it rolls back. A fake waits until the test is over, or its `finally` blocks would clean up after the task.
  */
-export function isInRealTransaction(): boolean {
-  return callers().some(
-    ({ file, name }) => isLibrary(file) && /pglite|transaction/i.test(file + name),
-  );
+export function untilKilled(task: Task, result: PromiseLike<unknown>): Promise<unknown> {
+  const rollsBack = task.host.format.closesFakes || callers().some(isTransaction);
+  const wait = async () => {
+    const end = Promise.withResolvers<void>();
+    const forget = task.atKill(end.resolve);
+    if (task.state === 'killed') end.resolve();
+    result.then(
+      () => end.resolve(),
+      () => end.resolve(),
+    );
+    await end.promise;
+    forget();
+    if (task.state !== 'killed') return result;
+    // The transaction that has called back may be gone from the stack, but it still awaits the result.
+    if (!rollsBack && !task.host.isOver && !awaiters().some(isTransaction))
+      await new Promise<void>((resolve) => task.postponed.push(resolve));
+    // A client may ignore the result of a listener.
+    outcome.catch(() => undefined);
+    throw new Error(`${task.name} was killed.`);
+  };
+  const outcome = wait();
+  return outcome;
+}
+
+/** Whether a function belongs to a transaction of PGlite or of a database library, which ends only with its callback. */
+function isTransaction({ file, name }: Caller): boolean {
+  return isLibrary(file) && /pglite|transaction/i.test(file + name);
+}
+
+/** A killed task that uses the results of skipped calls this often is in a loop. */
+const blankUsesMax = 1000;
+const blankUses = new WeakMap<Task, number>();
+
+/**
+ * The result of a synchronous call that a killed task has skipped. It allows any use, so that
+ * `metrics.counter('done').add()` doesn't keep a `finally` block from closing a connection.
+ */
+export function blankResult(task: Task): unknown {
+  const count = (blankUses.get(task) ?? 0) + 1;
+  blankUses.set(task, count);
+  if (count > blankUsesMax) throw new Error(killedMessage);
+  return new Proxy(() => undefined, {
+    apply: () => blankResult(task),
+    get: (_, key) => {
+      if (key === Symbol.toPrimitive) return () => '';
+      if (key === Symbol.iterator) return () => [].values();
+      return key === 'then' ? undefined : blankResult(task);
+    },
+  });
 }
 
 /** Ends a driver's connection that a task has opened, as a broken network does. The task may still release it. */
 export async function breakConnection(client: object): Promise<void> {
   if (opened.get(client)?.isDriver)
-    await close(client, [...aborters, 'destroy', 'end', 'close'], 'scheduler');
+    await runIn('scheduler', () => close(client, [...aborters, 'destroy', 'end', 'close']));
 }
 
-async function close(
-  client: object,
-  names: readonly string[],
-  context: TaskContext,
-): Promise<void> {
+async function close(client: object, names: readonly string[]): Promise<void> {
   for (const name of names) {
     const method = methodOf(client, [name]);
     if (method === undefined) continue;
     try {
       // A pool destroys a connection that is released with `true`.
-      await runIn(context, () => method.call(client, ...(name === 'release' ? [true] : [])));
+      await method.call(client, ...(name === 'release' ? [true] : []));
     } catch {
       // It was closed already, or has no transaction.
     }
