@@ -139,6 +139,16 @@ test('kills and lost replies leak no connection and no lock', async (t) => {
   assert.equal(small.idleCount, small.totalCount);
 });
 
+test('a kill ends a transaction of a cold knex behind a wrapped function', async (t) => {
+  const db = knex({ client: 'pg', connection: DATABASE_URL, pool: { min: 0, max: 3 } });
+  t.after(() => db.destroy());
+  const work = ({ run, wrap }) => {
+    const doctors = wrap({ atomically: (body) => db.transaction(body) });
+    return twice(run, () => doctors.atomically(async (tx) => void (await tx('doctors').first())));
+  };
+  await expectNoRace(work, { kills: 1, preemptionsMax: 1, runs: 0 });
+});
+
 test('a kill between two writes separates them', async () => {
   await expectRace(
     async ({ run }) => {

@@ -167,15 +167,15 @@ describe.runIf(postgres)('A service with a real PostgreSQL', () => {
     [
       'using',
       async (writer) => {
-        using _ = writer;
-        await pool.query('delete from seats');
+        using own = writer;
+        await own.query('delete from seats');
       },
     ],
     [
       'await using',
       async (writer) => {
-        await using _ = writer;
-        await pool.query('delete from seats');
+        await using own = writer;
+        await own.query('delete from seats');
       },
     ],
   ])("doesn't flush a killed task's fake that holds the pool: %s", async (_, job) => {

@@ -321,6 +321,9 @@ export class ClientWrapper {
     );
     const value = run.apply(self, given);
     noteIfOutside(name, value);
+    // A transaction of knex has begun before it is awaited, and may not hold its socket yet.
+    const isRequest = task?.host.format.locatesDrivers && isRecord(value) && 'then' in value;
+    if (isRequest) this.#socketClients.add(value);
     const isOfTest = task === undefined && currentContext() === undefined;
     if (!isOfTest || !types.isPromise(value) || isLazy(value))
       return this.#result(undefined, made, value);
