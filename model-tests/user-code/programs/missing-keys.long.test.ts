@@ -74,6 +74,56 @@ describe('A property of programs', () => {
     );
   });
 
+  it.each<[string, (view: View) => unknown]>([
+    ['Fix: write "context.count".', (view) => (view.process('shop') as unknown as Loose).count],
+    [
+      'Fix: write "context.orders".',
+      (view) => (view.processes as unknown as Loose[]).some(({ orders }) => orders),
+    ],
+  ])('fails for a key that is read from the process: %s', async (text, isBad) => {
+    expect(await reportOnInvariant((view) => !isBad(view))).toContain(text);
+  });
+
+  /** Runs a node that gets the role `leaders` only in runs that are too long for a test. */
+  function reportOnNode(holds: (view: View) => boolean) {
+    const node = program(({ send }) => {
+      let role = 'follower';
+      let term = 0;
+      const elect = () => {
+        term += 1;
+        role = term > 1000 ? 'leaders' : 'leader';
+        send('node', { type: 'append' });
+      };
+      return { stimuli: { elect }, receive() {}, state: () => ({ role, term }) };
+    });
+    return reportOn(
+      defineProtocol({
+        id: 'election',
+        roles: () => ({ node }),
+        properties: ({ invariant }) => ({ safe: invariant('it is fine', holds as never) }),
+      }),
+    );
+  }
+  const nodeOf = (view: View) => view.process('node').context as Readonly<Record<string, unknown>>;
+
+  it.each<[string, (view: View) => boolean]>([
+    ['Fix: write "leader', (view) => nodeOf(view).role !== 'leadr'],
+    ['Fix: write "append".', (view) => view.messages.every(({ type }) => type !== 'apend')],
+    ['no violation found', (view) => nodeOf(view).role !== 'leaders'],
+  ])('compares texts with those of the programs: %s', async (text, holds) => {
+    expect(await reportOnNode(holds)).toContain(text);
+  });
+
+  it.each<[string, (view: View) => boolean]>([
+    ['Fix: write "role".', (view) => Number(nodeOf(view).term) < 8 || !nodeOf(view).rloe],
+    [
+      '"lenght" of a text',
+      (view) => Number(nodeOf(view).term) < 8 || !(nodeOf(view).role as Loose).lenght,
+    ],
+  ])('fails for a name that only a long run reads: %s', async (text, holds) => {
+    expect(await reportOnNode(holds)).toContain(text);
+  });
+
   it('fails for any key that a literal state leaves out', async () => {
     expect(await reportOnCheck(({ isClosed }) => isClosed, 'clerk')).toContain(
       '"isClosed", which no state of clerk ever has. Fix: let state() return that key',

@@ -94,7 +94,8 @@ export function requirePossibleType(
 
 /**
  * Judges a field that a property has missed in a view, a process, or the view's `parameters` or `faults`. A property that
- * several protocols share may ask for a parameter that only some of them have, so only a misspelling is refused.
+ * several protocols share may ask for a parameter that only some of them have, so only a misspelling is refused. All
+ * processes have the same fields.
  *
  * @throws FaultlineError `FL310`.
  */
@@ -106,11 +107,13 @@ export function requireViewField(model: Model, property: string, path: KeyPath):
   };
   const known = (path.length > 1 ? holders[path[0]!] : undefined) ?? [...viewFields];
   const meant = known.includes(name) ? undefined : nearest(name, known);
-  if (meant === undefined) return;
+  const isOfProcess = path.length > 1 && model.processes.some(({ id }) => id === path[0]);
+  const lacksContext = isOfProcess && !known.includes(name) && !isProbe(name);
+  if (meant === undefined && !lacksContext) return;
   throw new FaultlineError(
     'FL310',
     `The property ${property} reads "${name}" of ${path.length > 1 ? path[0] : 'the view'}, which has no such field.`,
-    `write "${meant}".`,
+    `write "${meant ?? `context.${name}`}".`,
   );
 }
 

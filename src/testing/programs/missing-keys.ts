@@ -4,7 +4,14 @@ import { requireKnownNames } from '../../engine/audit/impossible-keys.ts';
 import { callAgain } from '../../engine/audit/known-calls.ts';
 import { callWithViews, PropertyKeys } from '../../engine/audit/property-keys.ts';
 import { Spelling } from '../../engine/audit/spelling.ts';
-import { keyOf, parseFunction, type SyntaxNode } from '../../engine/functions/function-source.ts';
+import {
+  keyOf,
+  parseFunction,
+  stringIn,
+  type SyntaxNode,
+} from '../../engine/functions/function-source.ts';
+import { helpersOf } from '../../engine/functions/helpers.ts';
+import { runFunctionsIn } from '../../engine/functions/outer-variables.ts';
 import type { AbsentName } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Property } from '../../protocol/property.ts';
@@ -13,8 +20,12 @@ import type { LiveMessage } from './live-network.ts';
 import type { LiveRun } from './live-run.ts';
 import { liveEnvelope, LiveView, takeSnapshot } from './live-view.ts';
 
-/** The reads of properties are recorded in so many runs. Later runs only show which keys exist. */
+type AbsentDoubt = Extract<Doubt, { readonly kind: 'absent name' }>;
+
+/** The reads of properties are recorded in so many runs. */
 const recordedRunsMax = 5;
+/** Of so many runs, the last state is kept. A property may read a key only in a rare state. */
+const lastViewsMax = 1000;
 /** In each of these runs, a property is called again until it has read this many values. That takes about 10 ms. */
 const readsMax = 4000;
 
@@ -28,6 +39,9 @@ export class MissingKeys {
   /** By property. */
   readonly #keys: ReadonlyMap<string, PropertyKeys>;
   readonly #recordedRuns: LiveRun[] = [];
+  readonly #lastViews: View[] = [];
+  /** The contexts in these views, each with its role. */
+  readonly #lastContexts: (readonly [string, readonly unknown[]])[] = [];
   /** The keys of all contexts. A property may ask every process for a key that only one role has. */
   readonly #contextKeys = new Set<string>();
   /** The types of messages that properties ask for and that no run has sent, each with a property. */
@@ -55,7 +69,14 @@ export class MissingKeys {
   /** @throws FaultlineError `FL310` for an unknown member of a view, a list or a text. */
   noteRun(run: LiveRun): void {
     const { isRecording } = this;
-    if (isRecording) this.#record(run);
+    const last = new LiveView(takeSnapshot(run));
+    if (this.#lastViews.length < lastViewsMax) {
+      this.#lastViews.push(last);
+      for (const { declaration, context } of run.processes)
+        if (context !== undefined) this.#lastContexts.push([declaration.role, [context]]);
+    }
+    for (const { context } of run.processes) for (const key in context) this.#contextKeys.add(key);
+    if (isRecording) this.#record(run, last);
     // A key that is read for the first time may have existed in an earlier run.
     for (const one of isRecording ? this.#recordedRuns : [run]) this.#showKeys(one);
   }
@@ -66,7 +87,7 @@ export class MissingKeys {
    * @throws FaultlineError `FL310`.
    */
   requirePossible(): void {
-    for (const { property, absent } of this.list()) {
+    for (const { property, absent } of [...this.list(), ...this.#recordLastViews()]) {
       const { kind, name, of, nearest, isMessage } = absent;
       // A property may say that a message is never sent.
       if (kind !== 'key') continue;
@@ -88,16 +109,8 @@ export class MissingKeys {
     }
   }
 
-  list(): readonly Extract<Doubt, { readonly kind: 'absent name' }>[] {
-    const doubt = (property: string, absent: AbsentName) =>
-      ({ kind: 'absent name', property, absent, extent: 'runs' }) as const;
-    const ofKeys = [...this.#keys].flatMap(([property, keys]) =>
-      keys
-        .list()
-        .map((one) =>
-          doubt(property, isMessageList(one.of[0]!) ? { ...one, isMessage: true } : one),
-        ),
-    );
+  list(): readonly AbsentDoubt[] {
+    const ofKeys = listDoubts(this.#keys);
     const ofTypes = [...this.#unsent].flatMap(([name, property]) => {
       const meant = this.#spelling.meant(name, [...this.#sent]);
       return meant === undefined
@@ -113,36 +126,67 @@ export class MissingKeys {
     return !this.#spelling.knowsName(key) && this.#spelling.meant(key, [meant]) !== undefined;
   }
 
-  #record(run: LiveRun): void {
-    const model = this.#model;
+  #record(run: LiveRun, last: View): void {
     this.#recordedRuns.push(run);
     this.#spelling.learn([...listData(run)].map(([, values]) => values));
-    const views = [...run.judge.views.splice(0), new LiveView(takeSnapshot(run))];
-    for (const { context } of run.processes) for (const key in context) this.#contextKeys.add(key);
+    const views = [...run.judge.views.splice(0), last];
+    const stepAt = (at: number) => [views[at - 1] ?? views[at]!, views[at]!] as const;
+    for (const [name, keys] of this.#keys)
+      this.#recordSteps(name, keys, views.keys().map(stepAt).toArray());
+  }
+
+  /**
+   * Records the reads in the last states of the runs, and compares the texts in properties with those that have occurred. The
+   * keys that it returns may have existed in the middle of a run, so they are no doubts unless they are impossible.
+   */
+  #recordLastViews(): readonly AbsentDoubt[] {
+    const model = this.#model;
+    if (this.#lastViews.length === 0) return [];
+    const data = [
+      ...this.#recordedRuns.flatMap((run) => [...listData(run)]),
+      ...this.#lastContexts,
+    ];
+    const spelling = new Spelling(model, () => [data, this.#sent, textsOfPrograms(model)]);
+    const steps = this.#lastViews.map((view) => [view, view] as const);
+    const late = new Map<string, PropertyKeys>();
+    for (const name of this.#keys.keys()) {
+      const keys = new PropertyKeys(model, name, this.#spelling);
+      this.#recordSteps(name, keys, steps, { spelling, countMax: 10 * readsMax });
+      for (const [owner, values] of data) keys.see(owner, () => values);
+      late.set(name, keys);
+    }
+    return listDoubts(late);
+  }
+
+  /** Calls a property again on as many of some steps as it can read. A step is the views before and after it. */
+  #recordSteps(
+    name: string,
+    keys: PropertyKeys,
+    steps: readonly (readonly [View, View])[],
+    { spelling = this.#spelling, countMax = readsMax } = {},
+  ): void {
+    const model = this.#model;
+    const property = model.properties[name]!;
     // Only programs keep a log of their states.
     const ownerOf = (id: string) =>
       isMessageList(id) ? id : model.processes.find((one) => one.id === id && one.program)?.role;
-    for (const [name, keys] of this.#keys) {
-      const property = model.properties[name]!;
-      const recordAt = (at: number) => {
-        const step = [views[at - 1] ?? views[at]!, views[at]!];
-        const given = property.kind === 'stepInvariant' ? step : step.slice(1);
-        const call = (watch: (view: View) => View) =>
-          callAll(
-            property,
-            given.map((view) => this.#watchTypes(watch(view), name)),
-          );
-        return keys.record(call, ownerOf);
-      };
-      const call = () => {
-        // The last state has the most data, and so tells how many states there is time for.
-        const stride = Math.ceil((views.length * (1 + recordAt(views.length - 1))) / readsMax);
-        for (let at = 0; at < views.length - 1; at += stride) recordAt(at);
-      };
-      call();
-      const reader = `The property ${name}`;
-      requireKnownNames(model, this.#spelling, { reader, declaration: property, call });
-    }
+    const recordAt = (at: number) => {
+      const given = steps[at]!.slice(property.kind === 'stepInvariant' ? 0 : 1);
+      const call = (watch: (view: View) => View) =>
+        callAll(
+          property,
+          given.map((view) => this.#watchTypes(watch(view), name)),
+        );
+      return keys.record(call, ownerOf);
+    };
+    const call = () => {
+      // The last state has the most data, and so tells how many states there is time for.
+      const stride = Math.ceil((steps.length * (1 + recordAt(steps.length - 1))) / countMax);
+      for (let at = 0; at < steps.length - 1; at += stride) recordAt(at);
+    };
+    call();
+    const reader = `The property ${name}`;
+    requireKnownNames(model, spelling, { reader, declaration: property, call });
   }
 
   /** A view that notes the types of messages for which a property asks. */
@@ -164,17 +208,37 @@ export class MissingKeys {
       for (const { packet } of listMessages(run)) this.#sent.add(packet.type);
       for (const type of this.#sent) this.#unsent.delete(type);
     }
-    if (open.length === 0) return;
-    for (const [owner, values] of listData(run)) {
+    for (const [owner, values] of open.length === 0 ? [] : listData(run)) {
       for (const keys of open) keys.see(owner, () => values);
       if (open.some(({ needsWords }) => needsWords)) this.#spelling.learn(values);
     }
+    if (open.length === 0 && !this.#recordedRuns.includes(run)) return;
     for (const { setup, stateFunction } of run.programs) {
       const { role } = setup.declaration;
       if (stateFunction !== undefined && this.#listsKeys.get(role) !== false)
         this.#listsKeys.set(role, returnsLiteral(stateFunction));
     }
   }
+}
+
+function listDoubts(keysByProperty: ReadonlyMap<string, PropertyKeys>): readonly AbsentDoubt[] {
+  return [...keysByProperty].flatMap(([property, keys]) =>
+    keys
+      .list()
+      .map((one) => doubt(property, isMessageList(one.of[0]!) ? { ...one, isMessage: true } : one)),
+  );
+}
+
+function doubt(property: string, absent: AbsentName): AbsentDoubt {
+  return { kind: 'absent name', property, absent, extent: 'runs' };
+}
+
+/** The texts in the code of the programs and their helpers. A rarer run may put any of them into a state. */
+function textsOfPrograms({ processes }: Model): readonly string[] {
+  const functions = runFunctionsIn(processes.map(({ program }) => program));
+  return [...functions, ...helpersOf(functions)]
+    .flatMap((code) => parseFunction(code)?.nodes ?? [])
+    .flatMap((node) => stringIn(node) ?? []);
 }
 
 /** The states of a run by role, and its messages by the names under which a recorded view lists them. */
