@@ -15,6 +15,9 @@ const words = (text: string) => text.trim().split(/\s+/);
 const controlled: Record<string, () => unknown> = {
   'globalThis.Date': () => new Date().getTime(),
   'Date.now': () => Date.now(),
+  'Intl.format': () => new Intl.DateTimeFormat('en', { timeStyle: 'full' }).format(),
+  'Intl.formatToParts': () =>
+    new Intl.DateTimeFormat('en', { fractionalSecondDigits: 3 }).formatToParts(),
   'Math.random': () => Math.random(),
   'Temporal.Now.instant': () => String(Temporal.Now.instant()),
   'Temporal.Now.plainDateISO': () => String(Temporal.Now.plainDateISO()),
@@ -22,6 +25,7 @@ const controlled: Record<string, () => unknown> = {
   'Temporal.Now.plainTimeISO': () => String(Temporal.Now.plainTimeISO()),
   'Temporal.Now.zonedDateTimeISO': () => String(Temporal.Now.zonedDateTimeISO()),
   'performance.now': () => performance.now(),
+  'performance.mark': () => performance.mark('step').startTime,
   'process.hrtime': () => process.hrtime(),
   'process.uptime': () => process.uptime(),
   'os.uptime': () => os.uptime(),
@@ -43,7 +47,7 @@ const controlled: Record<string, () => unknown> = {
 const refused = words(`
   crypto.encapsulate crypto.generateKey crypto.generateKeySync crypto.generateKeyPair crypto.generateKeyPairSync
   crypto.generatePrime crypto.generatePrimeSync os.cpus os.freemem os.loadavg process.availableMemory process.cpuUsage
-  process.memoryUsage process.resourceUsage process.threadCpuUsage performance.mark performance.measure globalThis.fetch
+  process.memoryUsage process.resourceUsage process.threadCpuUsage performance.measure globalThis.fetch
 `);
 
 /** The other names, by their holder. They give a step nothing that varies, or only through one of the reasons below. */

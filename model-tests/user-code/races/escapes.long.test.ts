@@ -1,15 +1,17 @@
 // What a killed task must not do, and the calls and clocks that could escape the schedules.
 import { PGlite } from '@electric-sql/pglite';
 import { execFileSync } from 'node:child_process';
+import crypto from 'node:crypto';
 import fs, { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { expectEveryInterleaving } from '../../../src/testing/index.ts';
 import type { World } from '../../../src/testing/index.ts';
 import { top } from '../../interfaces/cli/support/built.ts';
@@ -98,18 +100,168 @@ describe('A killed task', () => {
     const database = new PGlite();
     onTestFinished(() => database.close());
     await database.exec('create table items (n int)');
-    const test: Test = async ({ run, wrap }) => {
-      await database.exec('delete from items');
-      const items = wrap({ atomically: database.transaction.bind(database) });
-      await run('worker', () =>
-        items.atomically(async (transaction) => {
-          await transaction.query('insert into items values (1)');
-          await transaction.query('insert into items values (2)');
-        }),
-      );
-      expect((await database.query('select * from items')).rows).not.toHaveLength(1);
+    const transactions: readonly PGlite['transaction'][] = [
+      database.transaction.bind(database),
+      (work) => database.transaction(async (inner) => (await inner.query('select 1'), work(inner))),
+      (work) => database.transaction((inner) => inner.query('select 1').then(() => work(inner))),
+    ];
+    for (const atomically of transactions) {
+      const test: Test = async ({ run, wrap }) => {
+        await database.exec('delete from items');
+        const items = wrap({ atomically });
+        await run('worker', () =>
+          items.atomically(async (transaction) => {
+            await transaction.query('insert into items values (1)');
+            await transaction.query('insert into items values (2)');
+          }),
+        );
+        expect((await database.query('select * from items')).rows).not.toHaveLength(1);
+      };
+      expect((await search(test, { kills: 1 })).endedBy).toBe('all schedules');
+    }
+  });
+
+  it.each(['subscribe', 'on'] as const)('hears no event after %s', async (method) => {
+    class Bus extends EventEmitter {
+      async subscribe(event: string, listener: () => void) {
+        this.on(event, listener);
+      }
+      async publish(event: string) {
+        await Promise.all(this.listeners(event).map(async (listener) => listener()));
+      }
+    }
+    const test: Test = async ({ run, wrap, onKill }) => {
+      const bus = wrap(new Bus());
+      let isDead = false;
+      const consume = async () => {
+        onKill(() => void (isDead = true));
+        await bus[method]('order', () => expect(isDead).toBe(false));
+        await bus.publish('ready');
+      };
+      const produce = () => sleep(2000).then(() => bus.publish('order'));
+      await Promise.all([run('consumer', consume), run('producer', produce)]);
     };
-    expect((await search(test, { kills: 1 })).endedBy).toBe('all schedules');
+    expect((await search(test, { kills: 1 })).isComplete).toBe(true);
+  });
+
+  it.each<[string, (expire: () => void) => void | Promise<void>]>([
+    ['setTimeout', (expire) => void setTimeout(expire, 30_000)],
+    ['a sleep', (expire) => sleep(30_000).then(expire)],
+  ])('loses its session on the virtual clock, after %s', async (_, later) => {
+    const test: Test = async ({ run, wrap, onKill }) => {
+      let isLocked = false;
+      const locks = wrap({
+        async take() {
+          if (isLocked) return undefined;
+          isLocked = true;
+          const cancel = onKill(() => later(() => void (isLocked = false)));
+          return { free: async () => (cancel(), void (isLocked = false)) };
+        },
+      });
+      const worker = async () => {
+        const lock = (await locks.take()) ?? (await sleep(40_000).then(() => locks.take()));
+        await lock!.free();
+      };
+      await run('worker', worker, { restart: true });
+    };
+    expect((await search(test, { kills: 1 })).isComplete).toBe(true);
+  });
+
+  it.each(['at once', 'in a callback'])(
+    'keeps its lock in a lazy query that it returns %s',
+    async (how) => {
+      const test: Test = async ({ run, wrap }) => {
+        let isLocked = false;
+        const locks = wrap({
+          async withLock(work: () => PromiseLike<unknown>) {
+            isLocked = true;
+            await (how === 'at once' ? work() : Promise.resolve().then(work));
+            isLocked = false;
+          },
+        });
+        const query = { then: (resolve: () => void) => resolve() } as PromiseLike<void>;
+        const database = wrap({ update: () => query });
+        await run('worker', () => locks.withLock(() => database.update()));
+        expect(isLocked).toBe(false);
+      };
+      await expect(search(test, { kills: 1, runs: 0 })).rejects.toThrow('killed');
+    },
+  );
+});
+
+describe('A wrapped client', () => {
+  class Counter {
+    count = 0;
+    async add() {
+      this.count += 1;
+    }
+  }
+
+  it.each<
+    [string, (wrap: World['wrap'], counter: Counter) => Pick<Counter, 'add'> | Promise<Counter>]
+  >([
+    ['a field', (wrap, counter) => wrap({ counter }).counter],
+    [
+      'a getter',
+      (wrap, counter) =>
+        wrap({
+          get counter() {
+            return counter;
+          },
+        }).counter,
+    ],
+    ['a list', (wrap, counter) => wrap({ shards: [{ counter }] }).shards[0]!.counter],
+    ['three levels', (wrap, counter) => wrap({ v1: { own: { add: () => counter.add() } } }).v1.own],
+    [
+      'a result',
+      async (wrap, counter) => (await wrap({ open: async () => ({ counter }) }).open()).counter,
+    ],
+  ])('has steps behind %s', async (_, reach) => {
+    const test: Test = async ({ run, wrap }) => {
+      const real = new Counter();
+      const counter = await reach(wrap, real);
+      await run('worker', () => counter.add().then(() => counter.add()));
+      expect(real.count).not.toBe(1);
+    };
+    await expect(search(test, { kills: 1 })).rejects.toThrow('killed');
+  });
+
+  it('makes the search incomplete if it keeps clients in a Map', async () => {
+    const test: Test = async ({ run, wrap, call }) => {
+      const { shards } = wrap({ shards: new Map([['eu', new Counter()]]) });
+      await run('worker', () => call('start', () => {}).then(() => shards.get('eu')!.add()));
+    };
+    expect((await search(test)).text).toContain('not complete, because a wrapped Map');
+  });
+
+  it('has a step for each item of an asynchronous generator', async () => {
+    const test: Test = async ({ run, wrap }) => {
+      const table = wrap({
+        async *scan() {
+          yield* [1, 2];
+        },
+      });
+      const rows: number[] = [];
+      await run('worker', async () => {
+        for await (const row of table.scan()) rows.push(row);
+      });
+      expect(rows).not.toEqual([1]);
+    };
+    await expect(search(test, { kills: 1 })).rejects.toThrow('killed');
+  });
+
+  it.each<[string, (client: { get(): unknown }) => unknown]>([
+    ['spies', (client) => vi.spyOn(client, 'get')],
+    ['bound methods', (client) => (client.get = client.get.bind(client))],
+  ])('tells %s of the same name apart', async (_, disguise) => {
+    const test: Test = async ({ run, wrap }) => {
+      const real = [{ get: () => Promise.resolve(1) }, { get: () => 5 }] as const;
+      real.forEach(disguise);
+      const database = wrap(real[0]);
+      const settings = wrap(real[1]);
+      await run('worker', async () => expect((await database.get()) + settings.get()).toBe(6));
+    };
+    expect((await search(test)).isComplete).toBe(true);
   });
 });
 
@@ -117,7 +269,22 @@ describe('A saved clock', () => {
   const { now } = Date;
   const { hrtime, uptime } = process;
   const { instant } = Temporal.Now;
+  const dates = new Intl.DateTimeFormat('sv', {
+    dateStyle: 'short',
+    timeStyle: 'medium',
+    timeZone: 'UTC',
+  });
   const clocks = {
+    'Intl format': () => Date.parse(`${dates.format()}Z`),
+    'Intl formatToParts': () =>
+      Date.parse(
+        `${dates
+          .formatToParts()
+          .map(({ value }) => value)
+          .join('')}Z`,
+      ),
+    'performance.mark': () => performance.mark('step').startTime,
+    randomUUIDv7: () => parseInt(crypto.randomUUIDv7().replace('-', '').slice(0, 12), 16),
     'Date.now': now,
     'performance.now': performance.now.bind(performance),
     'process.hrtime': () => 1000 * hrtime()[0],
@@ -232,14 +399,40 @@ describe('A synchronous call', () => {
     expect((await search(twice(tagging))).text).toContain('node:sqlite were not scheduled');
   });
 
-  it('that changes a file makes the search incomplete', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'faultline-'));
-    onTestFinished(() => fs.rmSync(folder, { recursive: true }));
-    const file = join(folder, 'count');
-    writeFileSync(file, '');
-    const { text } = await search(
-      twice(() => () => writeFileSync(file, `${readFileSync(file).length}`)),
-    );
-    expect(text).toContain('the synchronous calls of fs.writeFileSync were not scheduled');
+  it.each<[string, (world: World, insert: () => unknown) => Promise<unknown>]>([
+    [
+      'in the callback of a step',
+      ({ wrap }, insert) => wrap({ span: async (work: () => unknown) => work() }).span(insert),
+    ],
+    [
+      'beside a pending step',
+      ({ call }, insert) =>
+        Promise.all([call('wait', () => sleep(5000)), sleep(2000).then(insert)]),
+    ],
+  ])('of node:sqlite is noticed %s', async (_, act) => {
+    const test = twice((world) => () => act(world, insert));
+    const insert = inserting();
+    expect((await search(test)).text).toContain('node:sqlite were not scheduled');
   });
+
+  const { writeFileSync: saved } = fs;
+  it.each<[string, (file: string, descriptor: number) => unknown]>([
+    ['writeFileSync', (file) => writeFileSync(file, `${readFileSync(file).length}`)],
+    ['writeFileSync', (file) => saved(file, Buffer.from('1'))],
+    ['openSync', (file) => fs.closeSync(fs.openSync(file, 'w'))],
+    ['writeSync', (_, descriptor) => fs.writeSync(descriptor, '1', 0)],
+    ['', (file, descriptor) => fs.writeSync(descriptor, readFileSync(file).subarray(0, 1))],
+  ])(
+    'makes the search incomplete only if it changes a file and is no log: %s',
+    async (name, act) => {
+      const folder = mkdtempSync(join(tmpdir(), 'faultline-'));
+      const file = join(folder, 'count');
+      const descriptor = fs.openSync(file, 'w');
+      onTestFinished(() => (fs.closeSync(descriptor), fs.rmSync(folder, { recursive: true })));
+      const { text } = await search(twice(() => () => act(file, descriptor)));
+      expect(text).toContain(
+        name ? `the synchronous calls of fs.${name} were not scheduled` : ': complete',
+      );
+    },
+  );
 });

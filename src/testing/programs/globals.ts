@@ -66,8 +66,12 @@ export type Override = readonly [
     real: (...given: unknown[]) => unknown,
     self: unknown,
   ) => unknown,
-  /** What the clock of a race test shows, given a function that reads the real one. */
-  inSchedule?: (clock: ScheduleClock, real: () => never, given: unknown[]) => unknown,
+  /** What the clock of a race test shows, given the real function, whose arguments default to the caller's. */
+  inSchedule?: (
+    clock: ScheduleClock,
+    real: (...given: unknown[]) => never,
+    given: unknown[],
+  ) => unknown,
 ];
 
 const wrappers = new WeakSet<object>();
@@ -98,7 +102,8 @@ export function wrapFunction([holder, name, virtual, inSchedule]: Override):
       const clock = scheduleClock();
       if (clock === undefined || inSchedule === undefined)
         return Reflect.apply(original, self, given);
-      const real = () => readRealClock(() => Reflect.apply(original, self, given) as never);
+      const real = (...own: unknown[]) =>
+        readRealClock(() => Reflect.apply(original, self, own.length > 0 ? own : given) as never);
       return inSchedule(clock, real, given);
     },
   });
@@ -203,11 +208,23 @@ export function wrapSources(): () => void {
         return [seconds + moreSeconds, allNanos];
       },
     ],
+    [
+      Object.getPrototypeOf(nodePerformance) as object,
+      'mark',
+      (program, given, real) => real(...markedAt(program.readUptime(), given)),
+      (_, real, given) => real(...markedAt(nodePerformance.now(), given)),
+    ],
+    ...listFormatOverrides(),
     [Math, 'random', (program) => program.random.fraction()],
     [webCrypto, 'getRandomValues', fillRandomly],
     [webCrypto, 'randomUUID', drawUuid],
     [crypto, 'randomUUID', drawUuid],
-    [crypto, 'randomUUIDv7', drawUuidV7],
+    [
+      crypto,
+      'randomUUIDv7',
+      (program) => toUuidV7(program.readDate(), drawUuid(program)),
+      ({ now }, real) => toUuidV7(now(), real()),
+    ],
     [crypto, 'randomFillSync', fillRandomly],
     drawingLater('randomFill', fillRandomly),
     drawingLater('randomBytes', drawBytes),
@@ -215,6 +232,39 @@ export function wrapSources(): () => void {
     [dgram, 'createSocket', (program, [, listener]) => program.datagrams.open(listener)],
     ...listWorkOverrides(),
   ]);
+}
+
+/** The arguments of `performance.mark`, with a default for its time. */
+function markedAt(startTime: number, [name, options]: unknown[]): unknown[] {
+  return [name, { startTime, ...(options as object | undefined) }];
+}
+
+/** Without a date, `Intl.DateTimeFormat` formats the current time. */
+function listFormatOverrides(): readonly Override[] {
+  const { prototype } = Intl.DateTimeFormat;
+  // `format` is no method, but a getter that returns a function.
+  const accessor = {
+    get get(): unknown {
+      // The class of fake timers has none.
+      return Reflect.get(Object.getOwnPropertyDescriptor(prototype, 'format') ?? {}, 'get');
+    },
+    set get(get: () => unknown) {
+      Object.defineProperty(prototype, 'format', { get });
+    },
+  };
+  const dated =
+    (format: unknown) =>
+    (date: unknown = Date.now()) =>
+      (format as (date: unknown) => string)(date);
+  return [
+    [accessor, 'get', (_, __, real) => dated(real()), (_, real) => dated(real())],
+    [
+      prototype,
+      'formatToParts',
+      (program, [date = program.readDate()], real) => real(date),
+      ({ now }, real, [date = now()]) => real(date),
+    ],
+  ];
 }
 
 /** The functions of Node that start work which ends by itself. */
@@ -292,10 +342,10 @@ function drawUuid(program: SandboxedCode): string {
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-');
 }
 
-/** It starts with the program's date. See RFC 9562, section 5.7. */
-function drawUuidV7(program: SandboxedCode): string {
-  const date = Math.floor(program.readDate()).toString(16).padStart(12, '0');
-  return `${date.slice(0, 8)}-${date.slice(8)}-7${drawUuid(program).slice(15)}`;
+/** Makes a UUID start with a date. See RFC 9562, section 5.7. */
+function toUuidV7(dateMs: number, uuid: string): string {
+  const date = Math.floor(dateMs).toString(16).padStart(12, '0');
+  return `${date.slice(0, 8)}-${date.slice(8)}-7${uuid.slice(15)}`;
 }
 
 function drawInteger({ random }: SandboxedCode, range: unknown[]): number {
