@@ -216,6 +216,18 @@ test("now() follows the tasks' clock, also in a default", async (t) => {
   assert.equal(await valueOf(db, 'abs(timestampdiff(minute, now(), sysdate()))'), 0);
 });
 
+test('a killed task without cleanup frees its place in the pool', async (t) => {
+  const small = mysql.createPool({ uri: MYSQL_URL, connectionLimit: 1 });
+  t.after(() => small.end());
+  const job = async () => {
+    const connection = await small.getConnection();
+    await connection.query('select 1');
+    connection.release();
+  };
+  const work = ({ run }) => run('ada', job, { restart: true });
+  assert.equal((await resultOf(work, { kills: 1 })).endedBy, 'all schedules');
+});
+
 test('a file is loaded, also if its task may be killed', async (t) => {
   const { ada: db } = await connect(t);
   await db.query('set global local_infile = 1');
