@@ -1,4 +1,5 @@
 import { alterChart, type ProcessId, type Received } from '#faultline';
+import { isLate } from '#faultline/internal';
 import {
   assign,
   enqueueActions,
@@ -61,8 +62,9 @@ function isDetached({ detached = {} }: WithDetached, client: ProcessId, session:
   return own !== undefined && session <= own.newest && !own.resumed.includes(session);
 }
 
-function usesDetached({ context, event: { from, session } }: Step): boolean {
-  return session !== undefined && isDetached(context, from, session);
+function usesDetached({ context, event }: Step): boolean {
+  const { from, session } = event;
+  return session !== undefined && !isLate(event) && isDetached(context, from, session);
 }
 
 const detach = assign(({ context, event: { from } }: Step) => ({

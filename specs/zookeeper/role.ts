@@ -27,6 +27,8 @@ export interface EnsembleOptions<Value = string> {
    * gives the timeout of each first session, by client.
    */
   readonly sessionTimeoutMs?: number | Readonly<Record<ProcessId, number>>;
+  /** The time between two heartbeats of a client, in milliseconds; a third of its session's timeout by default. */
+  readonly heartbeatMs?: number;
   /** How many sessions are opened at most, including those at the start. By default, any number. */
   readonly sessionsMax?: number;
   /** Whether children come in any order, as they do by default. If not, they come in the order of their creation. */
@@ -38,6 +40,8 @@ export interface EnsembleOptions<Value = string> {
   readonly remembersWatches?: boolean;
   /** Whether each connection keeps its order, as it does by default. If not, messages travel over the protocol's network. */
   readonly ordered?: boolean;
+  /** Whether a client's library sends a request again if a crash has lost its reply; false by default, as in ZooKeeper's own client. */
+  readonly resends?: boolean;
 }
 
 /**
@@ -66,6 +70,7 @@ export function ensemble(options: EnsembleOptions): Role {
     awaits: { 'session *': ({ context, timer }) => ownersOf(context, timer) },
     // A frozen client sends no heartbeats.
     suspectsPaused: true,
+    heartbeatMs: options.heartbeatMs,
     ...(shuffled && { anyOrder: { children: 'paths' } }),
   });
   return asServer(declared, {
@@ -74,7 +79,12 @@ export function ensemble(options: EnsembleOptions): Role {
       chart: withRestartingClients(own.chart),
       durable: [...own.durable, 'detached'],
     }),
-    connection: endingConnection,
+    renewedBy: ({ session }: Partial<api.InSession>) => `session ${session}`,
+    lateRequests: {
+      types: ['create', 'delete', 'setData', 'multi', 'close'],
+      events: endingConnection.watchEvents,
+    },
+    connection: { ...endingConnection, repeatsRequests: options.resends ?? false },
     requests: requestShapes(versions),
     messageText: zooKeeperCommand,
     changeTexts: treeChangeTexts,
@@ -202,10 +212,12 @@ const optionsShape = shape.refined(
     directories: optional(shape.list(directory)),
     versions: optional(flag),
     sessionTimeoutMs: optional(shape.either(whole(1), shape.dictionary(whole(1)))),
+    heartbeatMs: optional(whole(0)),
     sessionsMax: optional(whole(0)),
     shuffled: optional(flag),
     remembersWatches: optional(flag),
     ordered: optional(flag),
+    resends: optional(flag),
   } satisfies Record<keyof EnsembleOptions, unknown>),
   conflictIn,
 );

@@ -71,5 +71,11 @@ export { pictureText, type Picture, type PictureOptions } from '../report/pictur
 export type { Fixed } from '../protocol/records.ts';
 export type { Role } from '../protocol/role.ts';
 export { asServer, type ServerChart } from '../protocol/server.ts';
+export {
+  isLate,
+  openConnection,
+  type LateClosing,
+  type LateRequest,
+} from '../protocol/late-requests.ts';
 export { requireShape, shape, type Shape } from '../protocol/shape.ts';
 export { assignmentOf, eventsEmittedBy } from '../engine/xstate.ts';

@@ -44,6 +44,7 @@ import { chosenFaults, withoutIncluded, type FaultChoices } from './chosen-fault
 import { uncountedExcuses, whyRuledOut } from './premises.ts';
 import { misleadingFaults, validateSilentTags } from './silent-tags.ts';
 import { withoutClock } from './without-clock.ts';
+import { withoutLateReplies } from './late-requests.ts';
 import { withEndingConnections } from './server-crashes.ts';
 import { noticesRestarts, type ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
@@ -81,6 +82,8 @@ export interface ProcessDeclaration {
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
   /** Whether the timers in `awaits` treat a paused process as down. */
   readonly suspectsPaused?: boolean;
+  /** The time between two heartbeats of a client, if the role declares it. */
+  readonly heartbeatMs?: number;
   /** For timers in `awaits`, the tags of a process that won't answer. */
   readonly givesUpOn?: Role['givesUpOn'];
   /** The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are none. */
@@ -96,6 +99,8 @@ export interface ProcessDeclaration {
   readonly server?: ServerTraits;
   /** See the field of `Role`. @internal */
   readonly revivesSessions?: boolean;
+  /** See the field of `Role`. @internal */
+  readonly rules?: Role['rules'];
   /** Present if the process runs ordinary code. Its chart is then empty. */
   readonly program?: Program;
   /** What happens when the chart leaves the model. The processes of a role share it. @internal */
@@ -509,13 +514,26 @@ export function withServersUnder(model: Model, faults: Faults): Model {
 function roleUnder({ crash }: Faults, name: string, role: Role): Role {
   const { server } = role;
   if (server === undefined) return role;
-  const mayRestart = crash?.restart === true && noticesRestarts(server);
-  const changed = mayRestart ? { ...role, ...server.withRestarts!(role) } : role;
+  const mayRestart = crash?.restart === true;
   const mayCrash =
     limitOf(crash) > 0 && idsOf(name, role).some((id) => isInScope(crash!, { id, role: name }));
-  return mayCrash && server.isOrdered && server.connection
-    ? withEndingConnections(changed, server.connection)
-    : { ...changed, server: { ...server, connection: undefined } };
+  const isCurrent = !hasEarlierRules(role);
+  let changed = role;
+  if (mayCrash && mayRestart && isCurrent) changed = { ...role, ...server.withCrashes?.(role) };
+  const closes = mayRestart && noticesRestarts(server);
+  if (closes) changed = { ...changed, ...server.withRestarts!(changed) };
+  const connection = mayCrash && server.isOrdered ? server.connection : undefined;
+  const lateRequests = closes && isCurrent ? server.lateRequests : undefined;
+  changed = { ...changed, server: { ...changed.server!, connection, lateRequests } };
+  if (connection) changed = withEndingConnections(changed, connection);
+  return lateRequests ? withoutLateReplies(changed, lateRequests) : changed;
+}
+
+/** Whether a role follows the rules of an older trace, or those of `faultline run` and its logs. @internal */
+export function hasEarlierRules(
+  role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
+): boolean {
+  return role.rules !== undefined || role.revivesSessions === true;
 }
 
 function idsOf(name: string, { count }: Role): readonly ProcessId[] {
@@ -549,6 +567,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       durable: mutation?.durable?.[name] ?? role.durable,
       awaits: role.awaits,
       ...(role.suspectsPaused === true && { suspectsPaused: true }),
+      ...(role.heartbeatMs !== undefined && { heartbeatMs: role.heartbeatMs }),
       ...(role.givesUpOn && { givesUpOn: role.givesUpOn }),
       ...(role.failures && { failures: role.failures }),
       ...(role.anyOrder && { anyOrder: role.anyOrder }),
@@ -556,6 +575,7 @@ function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | 
       ...(role.obsolete && { obsolete: role.obsolete }),
       ...(role.server && { server: role.server }),
       ...(role.revivesSessions && { revivesSessions: true }),
+      ...(role.rules && { rules: role.rules }),
       ...(role.program && { program: role.program }),
     };
   });

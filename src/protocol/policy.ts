@@ -36,8 +36,12 @@ export interface ProcessPolicy {
   readonly classes?: Classes;
   /** Whether the events that the chart emits become messages and observations. */
   readonly emissions: 'delivered' | 'dropped';
-  /** Completes an event that the chart emits, given the event that the step handles and the context before the step. */
-  readonly asSent?: (event: EventObject, cause: EventObject, context: unknown) => EventObject;
+  /** Completes an event that the chart emits, given the event that the step handles and the context before the step. Undefined drops it. */
+  readonly asSent?: (
+    event: EventObject,
+    cause: EventObject,
+    context: unknown,
+  ) => EventObject | undefined;
   /** The constants that the chart has got in stimuli. Without it, the chart gets copies, as suits generated payloads. */
   readonly lent?: LentObjects;
   /** What happens to a plain function that could send events to an actor. A check never calls plain functions. */

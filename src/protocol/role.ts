@@ -19,7 +19,7 @@ import { requireKeys, requireKind, type Keys } from '../base/errors.ts';
 import type { ParameterValues } from './parameters.ts';
 import type { Program } from './program.ts';
 import { isRecord, type Fixed } from './records.ts';
-import type { ServerTraits } from './server.ts';
+import type { ServerTraits, ServerVersion } from './server.ts';
 import type { ProcessPolicy } from './policy.ts';
 
 /** The context of a chart. */
@@ -240,6 +240,11 @@ export interface RoleOptions<
    */
   readonly suspectsPaused?: boolean;
   /**
+   * For timers in both `failures` and `awaits`: the time between two heartbeats of a client, in milliseconds. By default, a
+   * third of the timer's delay. Only `timed` timeouts use it.
+   */
+  readonly heartbeatMs?: number | undefined;
+  /**
    * For timers in `awaits`: the tags of states in which an awaited process has moved on and won't answer, such as
    * `{ voteTimeout: ['decided'] }`. After a fault that can mislead a running process, such as a loss, the timer also gives up on a
    * process with such a tag, once no message between the two is in flight. Otherwise it would wait forever.
@@ -292,6 +297,7 @@ export interface Role<
   readonly durable: readonly string[];
   readonly awaits: Readonly<Record<string, AwaitedBy>>;
   readonly suspectsPaused?: boolean;
+  readonly heartbeatMs?: number;
   readonly givesUpOn?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly failures?: readonly string[] | undefined;
   readonly anyOrder?: RoleOptions<never, undefined>['anyOrder'] | undefined;
@@ -302,6 +308,8 @@ export interface Role<
   readonly server?: ServerTraits;
   /** Whether a timer that starts anew gets heartbeats although its client has restarted, as in older traces. @internal */
   readonly revivesSessions?: boolean;
+  /** The earlier rules for servers and sessions that a trace was made with. @internal */
+  readonly rules?: ServerVersion;
   /** Present if the role is made of ordinary code. Its chart is then empty. */
   readonly program?: Program;
   /** Makes the policy of its processes, once for each model. Default: the strict one. @internal */
@@ -367,6 +375,7 @@ const optionKeys: Keys<RoleOptions<never, undefined>> = {
   actors: true,
   awaits: true,
   suspectsPaused: true,
+  heartbeatMs: true,
   givesUpOn: true,
   failures: true,
   anyOrder: true,
@@ -432,6 +441,7 @@ export function role<
     durable,
     awaits,
     ...(options.suspectsPaused === true && { suspectsPaused: true }),
+    ...heartbeatOf(chart, options.heartbeatMs),
     ...(options.givesUpOn && { givesUpOn: options.givesUpOn }),
     ...(failures.length > 0 && { failures }),
     ...(anyOrder && { anyOrder }),
@@ -439,6 +449,15 @@ export function role<
     symmetric,
     ...(obsolete && { obsolete }),
   };
+}
+
+/** The option `heartbeatMs`, as a part of a role. */
+function heartbeatOf({ id }: AnyStateMachine, heartbeatMs: number | undefined) {
+  if (heartbeatMs === undefined) return {};
+  const example = 'a number of milliseconds, 0 or more, heartbeatMs: 2000';
+  const isDuration = Number.isFinite(heartbeatMs) && heartbeatMs >= 0;
+  requireKind(`"heartbeatMs" of the chart "${id}"`, heartbeatMs, example, isDuration);
+  return { heartbeatMs };
 }
 
 /** The option `ghostFields`, as a part of a role. */

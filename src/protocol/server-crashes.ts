@@ -19,6 +19,8 @@ export interface ConnectionTraits {
    * that the server has not answered yet.
    */
   readonly resends?: (context: never) => readonly Resend[];
+  /** Whether client libraries send a request again that has got no reply. */
+  readonly repeatsRequests: boolean;
   /** Adds the transition for {@link restoreWatches} to the chart. */
   readonly withRestoring?: (chart: AnyStateMachine) => AnyStateMachine;
   /** Whether a library may restore its watches only after it has sent the requests that have waited for the server. */
@@ -48,9 +50,15 @@ export type CrashLoss = 'lost' | 'resent';
 
 /** The role of a server that can crash. */
 export function withEndingConnections(role: Role, connection: ConnectionTraits): Role {
-  const { keys = [], withRestoring } = connection;
+  const { keys = [], withRestoring, resends, repeatsRequests } = connection;
+  const restores = (context: never) =>
+    resends!(context).filter(({ type }) => type === restoreWatches);
   return {
     ...role,
+    ...(resends &&
+      !repeatsRequests && {
+        server: { ...role.server!, connection: { ...connection, resends: restores } },
+      }),
     chart: withRestoring?.(role.chart) ?? role.chart,
     durable: role.durable.filter((key) => !keys.includes(key)),
     ghostFields: [...(role.ghostFields ?? []), requestField],
@@ -64,7 +72,8 @@ function addingRequests(connection: ConnectionTraits): NonNullable<ProcessPolicy
   return (event, cause, context) => {
     const { to, type } = event as Envelope;
     if (to === undefined || watchEvents.includes(type) || expiryEvents.includes(type)) return event;
-    const waiting = (cause as Partial<Resend>).from === to ? [cause] : resends?.(context as never);
+    const isAsker = (cause as Partial<Resend>).from === to && !('fromEarlierLife' in cause);
+    const waiting = isAsker ? [cause] : resends?.(context as never);
     const asked = (waiting as readonly Resend[] | undefined)?.findLast(({ from }) => from === to);
     if (asked === undefined || asked.type === restoreWatches) return event;
     const { from: _from, ...request } = asked;
@@ -93,7 +102,7 @@ export interface LostReply {
  * @param mayResend - Whether the client is up, and the server can restart.
  */
 export function lostReplies(
-  { watchEvents = [], setsWatch }: ConnectionTraits,
+  { watchEvents = [], setsWatch, repeatsRequests }: ConnectionTraits,
   queue: readonly EventObject[],
   mayResend: boolean,
 ): readonly LostReply[] {
@@ -105,7 +114,7 @@ export function lostReplies(
   losses.push({ at: reply, loss: 'lost', endsWatches: false });
   // If a request sets its watch again, the earlier watch has ended, and has sent no event.
   const endsWatches = setsWatch?.(requestOf(queue[reply]!) as never) === true;
-  if (mayResend && !(endsWatches && event > reply))
+  if (mayResend && repeatsRequests && !(endsWatches && event > reply))
     losses.push({ at: reply, loss: 'resent', endsWatches });
   return losses;
 }

@@ -6,6 +6,7 @@ import type { EventObject, MachineContext, StateMachine } from 'xstate';
 import { withTimeTexts } from './clock-time.ts';
 import { FaultlineError } from '../base/errors.ts';
 import type { Network, Time } from './faults.ts';
+import type { LateRequestTraits } from './late-requests.ts';
 import type { Envelope, ProcessId, Role } from './role.ts';
 import { restoreWatches, type ConnectionTraits } from './server-crashes.ts';
 import { requireShape, shape, type Shape } from './shape.ts';
@@ -29,10 +30,16 @@ export interface ServerTraits {
    * client continues its earlier connection.
    */
   readonly withRestarts?: ((role: Role) => Pick<Partial<Role>, 'chart' | 'durable'>) | undefined;
+  /** Which requests of a client's earlier life can run after its new ones. In a model, only a server whose clients can restart has this field. */
+  readonly lateRequests?: LateRequestTraits | undefined;
+  /** Changes the role if the server can crash and restart, so that it loses what isn't on its disk. */
+  readonly withCrashes?: ((role: Role) => Partial<Role>) | undefined;
   /** What a crash of the server does to its connections. In a model, only a server that can crash has this field. */
   readonly connection?: ConnectionTraits | undefined;
   /** Whether the timer with this ID ends a lifetime that each request tests, so that no request sees an overdue key. */
   readonly expiresOnRequest?: ((timer: string) => boolean) | undefined;
+  /** The ID of the timer of a session that a request renews, as a heartbeat would. */
+  readonly renewedBy?: (request: never) => string;
   /** Whether the server stores when its timers are due, so that they keep running while it is down. */
   readonly storesTimers?: boolean;
   /** Whether the server can reply before it has written, as earlier versions did. */
@@ -66,16 +73,20 @@ export interface ServerTraits {
    * out if the user's options choose a behavior that it didn't offer.
    */
   readonly earlier?: Readonly<Partial<Record<ServerVersion, Partial<Role>>>>;
-  /** Whether the role is one of the `earlier` versions. */
-  readonly isEarlier?: boolean;
+  /** Changes the chart back to the one that all `earlier` versions build on. It keeps the user's changes. */
+  readonly earlierChart?: (chart: Role['chart']) => Role['chart'];
 }
 
 /**
- * An earlier version of the ready-made servers: before a server's crash ended its connections, before a client's restart
- * did, or before the option `remembersWatches` or `ordered`.
+ * An earlier version of the ready-made servers: before requests could run late and heartbeats had an interval, before a
+ * server's crash ended its connections, before a client's restart did, or before the option `remembersWatches` or `ordered`.
  */
 export type ServerVersion =
-  'beforeCrashes' | 'beforeRestarts' | 'beforeRestoredWatches' | 'beforeConnections';
+  | 'beforeLateRequests'
+  | 'beforeCrashes'
+  | 'beforeRestarts'
+  | 'beforeRestoredWatches'
+  | 'beforeConnections';
 
 /** Why symmetric processes are not interchangeable, and what to write instead. Both are parts of an error, without a period. */
 export interface Asymmetry {
@@ -269,5 +280,5 @@ export function commandText(
   const server = serverTraits(model, message.to) ?? serverTraits(model, message.from);
   if (server?.connection && message.type === restoreWatches) return 'restore watches';
   const text = server?.messageText?.(message as never, replies as readonly never[]);
-  return text && withTimeTexts(text);
+  return text && withTimeTexts('fromEarlierLife' in message ? `late ${text}` : text);
 }

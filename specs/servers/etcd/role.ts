@@ -1,5 +1,5 @@
 import { alterChart, reply, role, withEvent } from '#faultline';
-import { asServer, requireShape, shape } from '#faultline/internal';
+import { asServer, isLate, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import {
@@ -42,10 +42,14 @@ export interface EtcdOptions {
   readonly sessions?: readonly ProcessId[];
   /** The time to live of `sessions`, and of leases that are granted without one, in milliseconds; 30 by default. */
   readonly ttl?: number;
+  /** The time between two renewals of a lease by a client library, in milliseconds; a third of its time to live by default. */
+  readonly heartbeatMs?: number;
   /** How many compactions there are; 0 by default. */
   readonly compactions?: number;
   /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
   readonly ordered?: boolean;
+  /** Whether a client's library sends a request again if a crash has lost its reply; true by default, as in `etcd3`. */
+  readonly resends?: boolean;
 }
 
 const options = shape.refined(
@@ -55,8 +59,10 @@ const options = shape.refined(
       expiries: shape.optional(shape.whole(0)),
       sessions: shape.optional(shape.list(shape.text)),
       ttl: shape.optional(shape.whole(1)),
+      heartbeatMs: shape.optional(shape.whole(0)),
       compactions: shape.optional(shape.whole(0)),
       ordered: shape.optional(shape.flag),
+      resends: shape.optional(shape.flag),
     },
     { TTL: leaseTtlHint },
   ),
@@ -95,8 +101,9 @@ export function etcd(given?: EtcdOptions): Role<EtcdChart<number>, undefined>;
 export function etcd(given: EtcdOptions = {}): Role {
   requireShape('etcd() is called', given, options);
   const { leases = [], expiries = 0, sessions = [], ttl = 30, compactions = 0 } = given;
-  const terms = { leases, sessions, ttl };
-  const chart = withLeaseTerms(withManyWatches(sortingServer), terms);
+  const { ordered = true } = given;
+  const terms = { leases, sessions, ttl, ordered };
+  const chart = withLeaseTerms(withManyWatches(sortingBy('key', server)), terms);
   const declared = role(chart, {
     input: { leases: [...leases, ...sessions], expiries, compactions, progress: 0 },
     stimuli: [
@@ -114,14 +121,21 @@ export function etcd(given: EtcdOptions = {}): Role {
       },
     },
     suspectsPaused: true,
+    heartbeatMs: given.heartbeatMs,
   });
   return asServer(declared, {
-    isOrdered: given.ordered ?? true,
+    isOrdered: ordered,
     ...(given.ordered === undefined && {
       earlier: { beforeConnections: { chart: server, durable: [] } },
     }),
+    earlierChart: (own) => sortingBy('createRevision', own as typeof server),
     withRestarts: (own) => ({ chart: withClosedStreams(own.chart, terms) }),
+    lateRequests: {
+      types: ['txn', 'leaseGrant', 'leaseKeepAlive', 'leaseRevoke'],
+      events: watchEvents,
+    },
     connection: {
+      repeatsRequests: given.resends ?? true,
       keys: ['watchers'],
       resends: restoresIn,
       withRestoring,
@@ -166,23 +180,26 @@ type EtcdChart<Value> = ServerChart<
   Sent<api.EtcdResponse<Value> | api.WatchProgress> | api.Observation
 >;
 
-/** Keys of one transaction have the same create revision. etcd sorts them by name, as the store does for a named order. */
-const sortingServer = server.provide({
-  actions: {
-    answer: reply(({ context: { store } }, txn: api.Txn) => {
-      const sorted = (operations: readonly api.Operation[]) =>
-        operations.map((one) =>
-          one.kind === 'range' ? { ...one, sortBy: one.sortBy ?? 'createRevision' } : one,
-        );
-      const result = resultOf(store, {
-        ...txn,
-        success: sorted(txn.success),
-        failure: sorted(txn.failure),
-      });
-      return { type: 'txnResponse', call: txn.call, ...result };
-    }),
-  },
-});
+/** A server with an order for the ranges that name none. Keys of one transaction have the same create revision, and are sorted by name. */
+const sortingBy = (order: 'key' | 'createRevision', chart: typeof server) =>
+  chart.provide({
+    actions: {
+      answer: reply(({ context: { store } }, txn: api.Txn) => {
+        const sorted = (operations: readonly api.Operation[]) =>
+          operations.map((one) =>
+            one.kind === 'range'
+              ? { ...one, sortBy: one.sortBy ?? (one.only ? 'createRevision' : order) }
+              : one,
+          );
+        const result = resultOf(store, {
+          ...txn,
+          success: sorted(txn.success),
+          failure: sorted(txn.failure),
+        });
+        return { type: 'txnResponse', call: txn.call, ...result };
+      }),
+    },
+  });
 
 interface Step<Event = EventObject> {
   readonly context: Context;
@@ -339,7 +356,7 @@ function withRestoring(chart: AnyStateMachine): AnyStateMachine {
   });
 }
 
-type LeaseOptions = Required<Pick<EtcdOptions, 'leases' | 'sessions' | 'ttl'>>;
+type LeaseOptions = Required<Pick<EtcdOptions, 'leases' | 'sessions' | 'ttl' | 'ordered'>>;
 
 /** Undefined for one of the initial `leases`, which has no timer. */
 function termsOf(
@@ -404,7 +421,11 @@ function withLeaseTerms(chart: typeof server, options: LeaseOptions): typeof ser
         const { lease, from, ttl: chosen, keepAlive = false } = request;
         const isPlain =
           chosen === undefined && !keepAlive && ![...leases, ...sessions].includes(lease);
-        const terms = { ttl: chosen ?? ttl, ...(keepAlive && { keptBy: from }) };
+        const terms = {
+          ttl: chosen ?? ttl,
+          ...(keepAlive && { keptBy: from }),
+          ...(keepAlive && options.ordered && isLate(request) && { isAbandoned: true }),
+        };
         enqueue.assign({ store: withLease(context.store, lease, isPlain ? undefined : terms) });
         enqueue.emit({ type: 'granted', lease });
       }),

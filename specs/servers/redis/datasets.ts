@@ -7,7 +7,7 @@ import type { Stored } from '../../redis-lock/spec.ts';
 export interface RedisDataset extends Stored {
   /** The time to live of the lock, if its client has chosen one. */
   readonly px?: number | undefined;
-  /** The id of the lock's timer. Only a server with `failovers` has one. */
+  /** The id of the lock's timer. Only a server with replicas or snapshots has one. */
   readonly timer?: string | undefined;
   /** The keys that commands have written. */
   readonly data?: Readonly<Record<string, RedisEntry>>;
@@ -16,6 +16,10 @@ export interface RedisDataset extends Stored {
 /** The context of a Redis server. The optional fields are missing until they are used. */
 export interface RedisContext extends RedisDataset {
   readonly watches?: RedisWatches;
+  /** The watches of closed connections whose transactions are still in flight, by `lateConnection`. */
+  readonly lateWatches?: readonly RedisWatches[];
+  /** The last snapshot. Only a server that can crash, and that has the default persistence, takes snapshots. */
+  readonly saved?: RedisDataset;
   /** The clients that wait in `BLPOP` or `BRPOP`, in the order of their arrival. */
   readonly blocked?: readonly BlockedPop[];
   /** One replica for each remaining failover, in the order of their promotion. None is ahead of an earlier one. */
@@ -56,7 +60,7 @@ export function redisAction<Event extends EventObject = EventObject>(collect: Co
  * Changes the context, and keeps one timer running for each time to live that the server or a replica has.
  *
  * Redis stores the time at which a key expires, but a chart can't read how long a timer has left. So the timer of a
- * deleted or extended key keeps running while a failover can bring the key back.
+ * deleted or extended key keeps running while a failover or a crash can bring the key back.
  *
  * @param restarted - The timers that start again even if they are running.
  */
@@ -79,9 +83,8 @@ export function changeDatasets(
 
 /** Every time to live of a server and its replicas, by the id of its timer. */
 export function expiriesIn(context: RedisContext) {
-  const { replicas = [], beforePops = [] } = context;
   const expiries = new Map<string, { readonly type: RedisExpiry['type']; readonly px: number }>();
-  for (const { timer, px, data = {} } of [context, ...replicas, ...beforePops]) {
+  for (const { timer, px, data = {} } of [context, ...copiesIn(context)]) {
     if (timer !== undefined && px !== undefined) expiries.set(timer, { type: 'lockExpired', px });
     for (const [key, entry] of Object.entries(data)) {
       const id = keyTimer(key, entry);
@@ -92,18 +95,27 @@ export function expiriesIn(context: RedisContext) {
   return expiries;
 }
 
-/** The first of `ttl key`, `ttl2 key`, … that no replica uses. The timers of the built-in lock have no key. */
-export function freeExpiryTimer({ replicas = [], beforePops = [] }: RedisContext, key?: string) {
-  const taken = expiriesIn({ key: null, fence: 0, replicas, beforePops });
+/** The earlier data that a failover or a crash can bring back. */
+function copiesIn({
+  replicas = [],
+  beforePops = [],
+  saved,
+}: RedisContext): readonly RedisDataset[] {
+  return [...replicas, ...beforePops, ...(saved ? [saved] : [])];
+}
+
+/** The first of `ttl key`, `ttl2 key`, … that no copy of the data uses. The timers of the built-in lock have no key. */
+export function freeExpiryTimer(context: RedisContext, key?: string) {
+  const taken = expiriesIn({ key: null, fence: 0, replicas: copiesIn(context) });
   for (let number = 1; ; number += 1) {
     const timer = `ttl${number === 1 ? '' : number}${key === undefined ? '' : ` ${key}`}`;
     if (!taken.has(timer)) return timer;
   }
 }
 
-/** The replicas after a timer has fired. A key expires everywhere at the same time. */
-export function replicasAfterExpiry(
-  { replicas, beforePops = [] }: RedisContext,
+/** The replicas and the snapshot after a timer has fired. A key expires everywhere at the same time. */
+export function copiesAfterExpiry(
+  { replicas, beforePops = [], saved }: RedisContext,
   timer: string,
 ): Partial<RedisContext> {
   const expire = ({ data = {}, ...lock }: RedisDataset): RedisDataset => ({
@@ -112,8 +124,10 @@ export function replicasAfterExpiry(
       Object.entries(data).filter(([key, entry]) => keyTimer(key, entry) !== timer),
     ),
   });
-  if (replicas === undefined) return {};
-  return { replicas: replicas.map(expire), beforePops: beforePops.map(expire) };
+  return {
+    ...(replicas && { replicas: replicas.map(expire), beforePops: beforePops.map(expire) }),
+    ...(saved && { saved: expire(saved) }),
+  };
 }
 
 /** The part of a context that a replica gets. */

@@ -4,7 +4,7 @@ import {
   datasetOf,
   freeExpiryTimer,
   redisAction,
-  replicasAfterExpiry,
+  copiesAfterExpiry,
   type RedisContext,
   type RedisDataset,
   type RedisExpiry,
@@ -35,7 +35,16 @@ export interface RedisFailover {
  * @param reconnect - The action that handles watches and blocked clients after a failover.
  */
 export function withFailovers(chart: typeof server, ttl: number, reconnect: unknown) {
-  // A timer of `after` ends with its state, but the lock of a replica has to keep aging.
+  return alterChart(withAgingLock(chart, ttl), {
+    on: {
+      catchUp: { actions: catchUp },
+      failover: { target: '.starting', actions: [promoteReplica, reconnect] },
+    },
+  });
+}
+
+/** A server whose lock keeps aging in the copies of its data. A timer of `after` would end with its state. */
+export function withAgingLock(chart: typeof server, ttl: number) {
   const startLockTimer = redisAction((step) => {
     const { context } = step;
     if (context.timer !== undefined) return;
@@ -46,11 +55,9 @@ export function withFailovers(chart: typeof server, ttl: number, reconnect: unkn
   return alterChart(chart, {
     states: { present: { after: undefined, entry: startLockTimer, exit: releaseLockTimer } },
     on: {
-      catchUp: { actions: catchUp },
-      failover: { target: '.starting', actions: [promoteReplica, reconnect] },
       lockExpired: [
-        { guard: isOwnLock, target: '.absent', actions: ['deleteKey', expireAtReplicas] },
-        { actions: expireAtReplicas },
+        { guard: isOwnLock, target: '.absent', actions: ['deleteKey', expireInCopies] },
+        { actions: expireInCopies },
       ],
     },
   });
@@ -70,11 +77,12 @@ const catchUp = redisAction<RedisCatchUp>((step) => {
 
 const promoteReplica = redisAction((step) => {
   const [promoted, ...replicas] = step.context.replicas ?? [];
-  changeDatasets(step, { px: undefined, ...promoted, replicas, beforePops: [] });
+  const disk = step.context.saved && { saved: promoted! };
+  changeDatasets(step, { px: undefined, ...promoted, replicas, beforePops: [], ...disk });
 });
 
-const expireAtReplicas = redisAction<RedisExpiry>((step) =>
-  changeDatasets(step, replicasAfterExpiry(step.context, step.event.timer)),
+const expireInCopies = redisAction<RedisExpiry>((step) =>
+  changeDatasets(step, copiesAfterExpiry(step.context, step.event.timer)),
 );
 
 function isOwnLock(step: { readonly context: RedisContext; readonly event: RedisExpiry }) {
@@ -88,13 +96,17 @@ export function replicationStimuli(
   const { replicas = [], beforePops = [] } = context;
   if (replicas[0] === undefined) return [];
   const catchUps = [context, ...beforePops.toReversed()].flatMap((dataset, popsBehind) =>
-    replicas.flatMap((replica, index): RedisCatchUp[] => {
-      const { keys, lock } = lostWrites(dataset, replica);
-      const isBehind = lock || Object.keys(keys).length > 0;
-      return isBehind ? [{ type: 'catchUp', count: index + 1, popsBehind }] : [];
-    }),
+    replicas.flatMap((replica, index): RedisCatchUp[] =>
+      differs(dataset, replica) ? [{ type: 'catchUp', count: index + 1, popsBehind }] : [],
+    ),
   );
   return [{ type: 'failover', ...lostWrites(context, replicas[0]) }, ...catchUps];
+}
+
+/** Whether a copy of the data lacks a write. */
+export function differs(dataset: RedisDataset, copy: RedisDataset): boolean {
+  const { keys, lock } = lostWrites(dataset, copy);
+  return lock || Object.keys(keys).length > 0;
 }
 
 function lostWrites(primary: RedisDataset, replica: RedisDataset): Omit<RedisFailover, 'type'> {

@@ -91,8 +91,9 @@ export const redisTimerSentences = {
   'ttl *': ({ event }: Step) => `${event.type.slice('ttl '.length)} expires`,
 };
 
-/** How the timers and stimuli of a server with failovers read. */
-export const redisFailoverSentences = {
+/** How the timers and stimuli of a server with replicas or snapshots read. */
+export const redisCopySentences = {
+  save: ({ process }: Step) => `${process} saves a snapshot`,
   'blocked *': redisTimerSentences['blocked *'],
   // The server may have extended or deleted the key, so that it only expires at a replica.
   'ttl*': ({ event }: Step) =>

@@ -1,7 +1,7 @@
 import { alterChart, role, withEvent } from '#faultline';
-import { asServer, requireShape, shape } from '#faultline/internal';
+import { asServer, isLate, openConnection, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
-import type { ServerChart } from '#faultline/internal';
+import type { LateClosing, LateRequest, Role, ServerChart } from '#faultline/internal';
 import type { AnyStateMachine, EmittedFrom, EventObject } from 'xstate';
 import {
   blockedPop,
@@ -19,18 +19,19 @@ import {
   expiriesIn,
   freeExpiryTimer,
   redisAction,
-  replicasAfterExpiry,
+  copiesAfterExpiry,
 } from './datasets.ts';
 import type { RedisContext, RedisDataset, RedisExpiry } from './datasets.ts';
-import { replicationStimuli, withFailovers } from './failover.ts';
+import { replicationStimuli, withAgingLock, withFailovers } from './failover.ts';
 import type { RedisCatchUp, RedisFailover } from './failover.ts';
 import {
   redisChangeTexts,
-  redisFailoverSentences,
+  redisCopySentences,
   redisMessageText,
   redisTimerSentences,
 } from './role-texts.ts';
 import { runRedisScript, type RedisScript } from './scripts.ts';
+import { snapshotStimuli, withSnapshots } from './snapshots.ts';
 import { server } from '../../redis-lock/spec.ts';
 import type * as lock from '../../redis-lock/spec.ts';
 
@@ -95,7 +96,10 @@ export type RedisReply<Value = RedisValue> = Numbered & {
 export interface RedisOptions<Count extends number | undefined> {
   /** How many independent servers there are, as for `role`. */
   readonly count?: Count;
-  /** Whether each write is on the disk before its reply (`appendfsync always`); true by default. */
+  /**
+   * What a crash keeps. True keeps every write (`appendfsync always`), and false keeps nothing. By default, it keeps the last
+   * snapshot, and so loses any suffix of the writes.
+   */
   readonly persistent?: boolean;
   /** How often each server can fail over to a replica, which loses any suffix of the writes; 0 by default. */
   readonly failovers?: number;
@@ -105,6 +109,8 @@ export interface RedisOptions<Count extends number | undefined> {
   readonly scripts?: Readonly<Record<string, RedisScript>>;
   /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
   readonly ordered?: boolean;
+  /** Whether a client's library sends a request again if a crash has lost its reply; true by default, as in ioredis. */
+  readonly resends?: boolean;
 }
 
 const { optional, record } = shape;
@@ -118,6 +124,7 @@ const options = record({
     shape.dictionary(shape.where('a function', (one) => typeof one === 'function')),
   ),
   ordered: optional(shape.flag),
+  resends: optional(shape.flag),
 });
 
 /**
@@ -165,7 +172,15 @@ export function redis<const Count extends number | undefined = undefined>(
     withRestarts: (own) => ({
       chart: alterChart(own.chart, { on: { connectionClosed: { actions: forgetClient } } }),
     }),
-    connection,
+    ...(given.persistent === undefined && {
+      withCrashes: (own) => savingRole(own, ttl, failovers),
+    }),
+    lateRequests: {
+      types: ['command', 'exec', 'eval', 'set', 'compareAndDelete', 'compareAndExpire'],
+      // A late push can end a blocked pop. `serveAction` itself doesn't answer a late request.
+      events: ['reply'],
+    },
+    connection: { ...connection, repeatsRequests: given.resends ?? true },
     // Redis stores the time at which a key expires, and tests it whenever a command uses the key.
     storesTimers: true,
     expiresOnRequest: (timer) => !isPopTimer(timer),
@@ -180,9 +195,30 @@ export function redis<const Count extends number | undefined = undefined>(
     changeTexts: redisChangeTexts,
     // Its states `absent` and `present` are only about the built-in lock.
     hidesState: true,
-    sentences: failovers === 0 ? redisTimerSentences : redisFailoverSentences,
+    sentences: failovers === 0 ? redisTimerSentences : redisCopySentences,
   });
 }
+
+/** The changes to a role that can crash, and that only keeps its last snapshot. */
+function savingRole(own: Role, ttl: number, failovers: number): Partial<Role> {
+  const given = own.chart as typeof server;
+  const saving = withSnapshots(failovers === 0 ? withAgingLock(given, ttl) : given);
+  const { chart, durable, stimuliOf, chooseStimuli, failures } = role(
+    alterChart<AnyStateMachine>(saving, { context: contextFor(failovers, true) }),
+    {
+      durable: ['saved', ...own.durable.filter((key) => !datasetKeys.includes(key))],
+      stimuli: ({ context }) => [
+        ...replicationStimuli(context as RedisContext),
+        ...snapshotStimuli(context as RedisContext),
+      ],
+      failures: [...(own.failures ?? []), 'save'],
+    },
+  );
+  const traits = { ...own.server!, sentences: redisCopySentences };
+  return { chart, durable, stimuliOf, chooseStimuli, failures, server: traits };
+}
+
+const datasetKeys = ['key', 'fence', 'px', 'timer', 'data'];
 
 /** The type of the lock's server, with the context and the messages that the role adds. */
 type RedisChart = ServerChart<
@@ -260,11 +296,30 @@ type DataRequest = Received<RedisCommand | RedisExec | RedisEval>;
 type KeyExpired = RedisExpiry & { readonly type: 'keyExpired' };
 type PopTimedOut = { readonly type: 'popTimedOut'; readonly timer: string };
 
+type Closing = Received<EventObject> & LateClosing;
+
+/** The part of a context with these watches of closed connections. */
+function lateWatchesIn(context: RedisContext, all: readonly RedisWatches[]): Partial<RedisContext> {
+  const lateWatches = all.slice(0, all.findLastIndex((one) => Object.keys(one).length > 0) + 1);
+  return lateWatches.length > 0 || context.lateWatches ? { lateWatches } : {};
+}
+
 /** A watch and a blocked pop end with their connection. */
-const forgetClient = redisAction<Received<EventObject>>(({ context, event: { from }, enqueue }) => {
-  const { watches = {}, blocked = [] } = context;
+const forgetClient = redisAction<Closing>(({ context, event, enqueue }) => {
+  const { from, lateConnections } = event;
+  const { watches = {}, lateWatches = [], blocked = [] } = context;
   const { [from]: watched, ...others } = watches;
   if (watched !== undefined) enqueue.assign({ watches: others });
+  if (lateConnections !== undefined) {
+    const length = Math.max(lateWatches.length, lateConnections.length);
+    const renumbered = Array.from({ length }, (_, number) => {
+      const { [from]: _replaced, ...rest } = lateWatches[number] ?? {};
+      const old = lateConnections[number] ?? NaN;
+      const kept = old === openConnection ? watched : lateWatches[old]?.[from];
+      return kept === undefined ? rest : { ...rest, [from]: kept };
+    });
+    enqueue.assign(lateWatchesIn(context, renumbered));
+  }
   const pop = blocked.find((one) => one.from === from);
   if (pop === undefined) return;
   enqueue.assign({ blocked: blocked.filter((other) => other !== pop) });
@@ -289,6 +344,24 @@ const noteLostWatch = redisAction<Received<EventObject>>(({ context, event, enqu
   enqueue.assign({ watches: { ...context.watches, [event.from]: [] } });
 });
 
+/** The context of a server that starts or restarts. */
+function contextFor(failovers: number, hasSnapshots: boolean) {
+  return ({ input }: { readonly input: { readonly recovered?: Partial<RedisContext> } }) => {
+    const { recovered = {} } = input;
+    // Only `faultline run` and older traces recover watches. A transaction that relies on one fails.
+    const watches = recovered.watches && { watches: withFailed(recovered.watches, () => true) };
+    const empty = { key: null, fence: 0 };
+    const replicas = Array.from({ length: failovers }, () => datasetOf(empty));
+    return {
+      ...empty,
+      ...(failovers > 0 && { replicas, beforePops: [] }),
+      ...(hasSnapshots && { saved: datasetOf(empty), ...recovered.saved }),
+      ...recovered,
+      ...watches,
+    };
+  };
+}
+
 /** A server that also executes commands on any keys. */
 function withCommands(chart: typeof server, serve: unknown, failovers: number): typeof server {
   const timeOut = redisAction<PopTimedOut>(({ context: { blocked = [] }, event, enqueue }) => {
@@ -296,19 +369,7 @@ function withCommands(chart: typeof server, serve: unknown, failovers: number): 
     enqueue.assign({ blocked: blocked.filter(({ timer }) => timer !== event.timer) });
   });
   return alterChart(chart, {
-    context: ({ input }: { readonly input: { readonly recovered?: Partial<RedisContext> } }) => {
-      const { recovered = {} } = input;
-      // Only `faultline run` and older traces recover watches. A transaction that relies on one fails.
-      const watches = recovered.watches && { watches: withFailed(recovered.watches, () => true) };
-      const empty = { key: null, fence: 0 };
-      const replicas = Array.from({ length: failovers }, () => datasetOf(empty));
-      return {
-        ...empty,
-        ...(failovers > 0 && { replicas, beforePops: [] }),
-        ...recovered,
-        ...watches,
-      };
-    },
+    context: contextFor(failovers, false),
     entry: redisAction((step) => changeDatasets(step, {}, [...expiriesIn(step.context).keys()])),
     on: {
       command: { actions: serve },
@@ -325,13 +386,19 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
   return redisAction<DataRequest | KeyExpired | RedisFailover>(({ context, event, enqueue }) => {
     const keys = new Keyspace(context.data ?? {}, (key) => freeExpiryTimer(context, key));
     let { watches = {}, blocked = [] } = context;
+    const lateWatches = [...(context.lateWatches ?? [])];
     let expired: Partial<RedisContext> = {};
     const replies: ReturnType<typeof replyTo>[] = [];
-    if (event.type === 'failover') watches = withFailed(watches, () => true);
-    else if (event.type === 'keyExpired') {
+    if (event.type === 'keyExpired') {
       keys.deleteByTimer(event.timer);
-      expired = replicasAfterExpiry(context, event.timer);
-    } else {
+      expired = copiesAfterExpiry(context, event.timer);
+    } else if (event.type !== 'failover' && isOrdered && isLate(event)) {
+      // A late pop needn't block, because it can also run later.
+      const { lateConnection = 0 } = event as LateRequest;
+      while (lateWatches.length <= lateConnection) lateWatches.push({});
+      resultOf(event, keys, lateWatches[lateConnection]!, scripts);
+      lateWatches[lateConnection] = watchesAfter(event, lateWatches[lateConnection]!);
+    } else if (event.type !== 'failover') {
       if (isOrdered) requireUnblocked(blocked, event.from);
       const value = resultOf(event, keys, watches, scripts);
       if (value === null && event.type === 'command' && /^B[LR]POP$/.test(nameIn(event))) {
@@ -355,12 +422,17 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
       replies.push(replyTo(pop, value));
       if (pop.timer !== undefined) enqueue.cancel(pop.timer);
     }
+    const isWritten = (key: string) => event.type === 'failover' || keys.written.has(key);
     const changes = {
       ...expired,
       ...(beforePops.length > 0 && { blocked }),
       ...(context.replicas?.[0] && { beforePops }),
       data: keys.entries,
-      watches: withFailed(watches, (key) => keys.written.has(key)),
+      watches: withFailed(watches, isWritten),
+      ...lateWatchesIn(
+        context,
+        lateWatches.map((one) => withFailed(one, isWritten)),
+      ),
     };
     changeDatasets({ context, enqueue }, changes, restarted);
     for (const reply of replies) enqueue.emit(reply);

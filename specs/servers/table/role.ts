@@ -50,6 +50,8 @@ export interface TableOptions<Name extends string = string> {
   readonly columns?: readonly Name[];
   /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
   readonly ordered?: boolean;
+  /** Whether a client's library sends a request again if a crash has lost its reply; false by default, as in `pg`. */
+  readonly resends?: boolean;
 }
 
 /**
@@ -76,9 +78,13 @@ export function table<
 /** A table whose columns have no types. `ReturnType<typeof table>` takes this last signature. */
 export function table(rows?: RowsById, options?: TableOptions): TableRole<Fields>;
 export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
-  const known = { columns: optional(shape.list(shape.text)), ordered: optional(shape.flag) };
+  const known = {
+    columns: optional(shape.list(shape.text)),
+    ordered: optional(shape.flag),
+    resends: optional(shape.flag),
+  };
   requireShape('table() is called', options, record(known));
-  const { columns, ordered = true } = options;
+  const { columns, ordered = true, resends = false } = options;
   requireShape('table() is called', rows, shape.dictionary(byColumn(columns, shape.any)));
   const nulls = Object.fromEntries((columns ?? []).map((column) => [column, null]));
   const filled = Object.entries(rows).map(
@@ -93,7 +99,8 @@ export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
     isOrdered: ordered,
     ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
     withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
-    connection: {},
+    lateRequests: { types: ['insert', 'update', 'delete'], events: [] },
+    connection: { repeatsRequests: resends },
     requests: statementsFor(columns),
     messageText: statementText,
     changeTexts: rowChangeTexts,

@@ -3,7 +3,7 @@ import type { Model } from '../../protocol/model.ts';
 import { vocabularyOf } from '../statechart/chart.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
-import type { Action, EventData } from '../system/action.ts';
+import type { EventData } from '../system/action.ts';
 import { awaitingName } from '../system/declared-names.ts';
 import { isFailureTimer, type SessionTimer } from '../system/failures.ts';
 import {
@@ -13,7 +13,9 @@ import {
   includesSession,
   orphansAfter,
   sessionsIn,
-  sortedSessions,
+  serversBehindRelays,
+  withAbandoned,
+  withRelay,
   type Sessions,
 } from '../system/sessions.ts';
 import type { Context, ReferenceProcess, ReferenceState } from './reference-steps.ts';
@@ -41,32 +43,32 @@ export function mayFail(
   return isFailureTimer(declaration, vocabularyOf(declaration.chart).timerName(timer));
 }
 
-/** The state after an action, once the processes that wait for heartbeats have noticed that some stop or resume. */
-export function withHeartbeats(
-  { time, processes: declarations }: Model,
-  before: ReferenceState,
-  action: Action,
-  after: ReferenceState,
-): ReferenceState {
-  const mayChange = ['crash', 'restart', 'pause', 'resume', 'partition', 'heal'];
-  if (!mayChange.includes(action.kind) || !declarations.some(({ failures }) => failures))
-    return after;
-  const begun = action.kind === 'crash' ? (action.during?.action ?? action) : action;
-  const processes = after.processes.map((process, index) => {
-    const isActing = 'process' in action && action.process === process.declaration.id;
-    if (isActing || process.declaration.failures === undefined) return process;
-    const { timers } = process.state;
-    const failed = failingTimers(before, before.processes[index]!);
-    const abandoned = begun.kind === 'restart' ? sessionsOf(process, begun.process, failed) : [];
-    const next = { ...process, orphans: sortedSessions([...process.orphans, ...abandoned]) };
-    if (time.timeouts !== 'timed' || process.wake !== undefined) return next;
-    const failing = failingTimers(after, next);
-    const restarted = timers
-      .filter(({ id }) => failed.includes(id) !== failing.includes(id))
-      .map(({ id, delay }) => [id, delay / (time.tick ?? 1)] as const);
-    return { ...next, ticks: { ...next.ticks, ...Object.fromEntries(restarted) } };
+/** The state after the restart of a client has turned its sessions into orphans. */
+export function withOrphans(state: ReferenceState, client: string): ReferenceState {
+  const processes = state.processes.map((process) => {
+    const { id, failures } = process.declaration;
+    if (id === client || failures === undefined) return process;
+    const abandoned = sessionsOf(process, client, failingTimers(state, process));
+    return { ...process, orphans: withAbandoned(process.orphans, client, abandoned) };
   });
-  return { ...after, processes };
+  return { ...state, processes };
+}
+
+/** The state after servers have noted that the receiver of a message may speak for a restarted client. */
+export function withRelays(
+  model: Model,
+  state: ReferenceState,
+  from: string,
+  to: string,
+): ReferenceState {
+  const servers = serversBehindRelays(model).filter(({ id }) => id !== from && id !== to);
+  if (servers.length === 0) return state;
+  const processes = state.processes.map((process) =>
+    servers.some(({ id }) => id === process.declaration.id)
+      ? { ...process, orphans: withRelay(process.orphans, from, to) }
+      : process,
+  );
+  return { ...state, processes };
 }
 
 /**
@@ -104,33 +106,11 @@ export function orphansAfterStep(
   return orphansAfter(declaration, sessionsAt(process), step, message);
 }
 
-/**
- * The ticks that a timer has left after a tick, while it is a failure.
- *
- * @param left - Those that an ordinary timer would have left.
- */
-export function ticksOfFailure(
-  model: Model,
-  process: ReferenceProcess,
-  id: string,
-  left: number,
-): number {
-  const { delay } = process.state.timers.find((one) => one.id === id)!;
-  return isRenewed(model, process, id) ? delay / (model.time.tick ?? 1) : Math.max(0, left);
-}
-
-/** Whether heartbeats always restart a timer in time, while it is a failure. */
-export function isRenewed(
-  { time: { tick = 1, delayMax = Infinity } }: Model,
+/** The other processes that a running timer awaits. */
+export function awaitedFor(
   { declaration, state }: ReferenceProcess,
-  id: string,
-): boolean {
-  const timer = state.timers.find((one) => one.id === id)!;
-  const name = vocabularyOf(declaration.chart).timerName(timer);
-  return awaitingName(declaration, name) !== undefined && delayMax < timer.delay / tick;
-}
-
-function awaitedFor({ declaration, state }: ReferenceProcess, running: Timer): readonly string[] {
+  running: Timer,
+): readonly string[] {
   const timer = vocabularyOf(declaration.chart).timerName(running);
   const name = awaitingName(declaration, timer);
   if (name === undefined) return [];

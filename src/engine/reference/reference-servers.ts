@@ -1,10 +1,11 @@
 /** The rules of the reference interpreter for restarts that involve a ready-made server: see ADR 39. */
+import { isMarkedBy, markOf } from '../../protocol/late-requests.ts';
 import type { Model } from '../../protocol/model.ts';
 import { closesConnection, connectionClosed, serversOf } from '../../protocol/server.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import type { EventData } from '../system/action.ts';
 import { storesTimers } from '../system/server-restarts.ts';
-import { isMarkedBy, markOf, needsMarks } from '../system/sessions.ts';
+import { needsMarks } from '../system/sessions.ts';
 import type {
   ReferenceMessage,
   ReferenceModel,

@@ -19,7 +19,13 @@ import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { vocabularyOf, type Vocabulary } from '../statechart/chart.ts';
 import { canonical, isSameData, jsonData } from '../../protocol/plain-data.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
-import { isConnection, networkBetween, queueIndex, requireRequest } from '../../protocol/server.ts';
+import {
+  isConnection,
+  networkBetween,
+  queueIndex,
+  requireRequest,
+  serverTraits,
+} from '../../protocol/server.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
 import { publicStart, publicStep, stepReading } from './public-step.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
@@ -28,12 +34,17 @@ import { passedStates } from '../statechart/passed-states.ts';
 import { declaredName, stimuliIn } from '../statechart/stimuli.ts';
 import { listOrders } from '../system/any-order.ts';
 import { awaitingName } from '../system/declared-names.ts';
+import type { TimerChanges } from '../system/time/clock.ts';
 import { isTakenLater } from '../system/time/clock-reads.ts';
+import { withRenewal } from '../system/time/heartbeats.ts';
 import { timeAfter } from '../system/time/horizon.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { atTime } from '../../protocol/without-clock.ts';
 import type { SessionTimer } from '../system/failures.ts';
-import { failingTimers, mayFail, orphansAfterStep } from './reference-failures.ts';
+import { isAbandoned } from '../system/sessions.ts';
+import { overtaking } from '../../protocol/late-requests.ts';
+import { mayFail, orphansAfterStep, withOrphans, withRelays } from './reference-failures.ts';
+import { isRenewed, unorderedTimers, withLimitsAfterStep } from './reference-heartbeats.ts';
 import {
   isClosed,
   isClosing,
@@ -68,7 +79,11 @@ export interface SymbolRules {
   isNext(process: ReferenceProcess, id: string, failures: readonly string[]): boolean;
   /** Whether the time at which the timer with this ID was due has passed. */
   isOverdue(process: ReferenceProcess, id: string): boolean;
+  /** Whether a deadline of a process, or a number of ticks, is more than so many ticks away. */
+  isBeyond(process: ReferenceProcess, deadline: number, ticks: number): boolean;
   isSameData(one: unknown, other: unknown): boolean;
+  /** The model with its own tick and its drift. */
+  readonly declared: Model;
 }
 
 /** A process in a state of the reference interpreter. */
@@ -89,6 +104,10 @@ export interface ReferenceProcess {
    * Empty unless timeouts are timed.
    */
   readonly ticks: Readonly<Record<string, number>>;
+  /** The limits of the timers of sessions, by timer ID: see `heartbeats.ts`. */
+  readonly limits?: Readonly<Record<string, number>>;
+  /** In a state with symbols: when the heartbeats have resumed that renew a timer, by timer ID. */
+  readonly resumed?: Readonly<Record<string, number>>;
   /** The IDs of the timers in `ticks`, in the order in which they were started. */
   readonly order: readonly string[];
   /**
@@ -252,7 +271,7 @@ function clockText(process: ReferenceProcess): string {
   );
   const times = Object.entries(ticks).map(([id, left]) => {
     const turn = order.filter((other) => isStartedBefore(process, other, id)).length;
-    return [id, left > 0 ? left : -due.indexOf(left), turn];
+    return [id, left > 0 ? left : -due.indexOf(left), turn, String(process.limits?.[id])];
   });
   return JSON.stringify(times.sort(([one = ''], [other = '']) => (one < other ? -1 : 1)));
 }
@@ -278,12 +297,14 @@ function isStartedBefore(process: ReferenceProcess, one: string, other: string):
  * order in which they were started.
  */
 function isNext(
-  { symbols }: ReferenceModel,
+  model: ReferenceModel,
   state: ReferenceState,
   process: ReferenceProcess,
   id: string,
 ): boolean {
-  const failures = failingTimers(state, process);
+  const { symbols } = model;
+  const failures = unorderedTimers(model, state, process);
+  if (failures.includes(id) && isRenewed(model, process, id)) return false;
   if (symbols !== undefined) return symbols.isNext(process, id, failures);
   const { ticks, order } = process;
   const left = ticks[id] ?? Infinity;
@@ -463,13 +484,15 @@ const noTicks: ReferenceProcess['ticks'] = {};
  */
 export function emitAll(model: Model, { state, process, step, message }: Emitted): ReferenceState {
   const { timers } = step.next;
-  const { ticks, order } = timersAfter(model, process, step);
+  const renewing = withRenewal(model, process.declaration, step, message);
+  const { ticks, order } = timersAfter(model, process, renewing);
   const suspects = Object.fromEntries(
     timers.map(({ id }, at) => [id, process.suspects[step.timersBefore[at] ?? ''] ?? []]),
   );
   const orphans = orphansAfterStep(process, step, message);
   const about = { ticks, order, suspects, orphans, ...stillOverdue(process, ticks) };
-  const next = { ...process, state: step.next, wake: undefined, paused: false, ...about };
+  const stepped = { ...process, state: step.next, wake: undefined, paused: false, ...about };
+  const next = withLimitsAfterStep(model, state, stepped, renewing);
   const moved = { ...state, processes: replaced(state.processes, process, next) };
   const passed = [moved];
   for (const { event } of step.emissions) pass(model, passed, process.declaration.id, event);
@@ -480,7 +503,7 @@ export function emitAll(model: Model, { state, process, step, message }: Emitted
 export function timersAfter(
   model: Model,
   process: ReferenceProcess,
-  step: LocalStep,
+  step: TimerChanges,
 ): Pick<ReferenceProcess, 'ticks' | 'order'> {
   const isTimed = model.time.timeouts === 'timed';
   const { tick = 1 } = model.time;
@@ -515,7 +538,8 @@ export function pass(
   event: EventData,
 ): void {
   if ('to' in event) {
-    passed.push(send(model, passed.pop()!, from, event));
+    const sent = send(model, passed.pop()!, from, event);
+    passed.push(withRelays(model, sent, from, event.to as string));
     return;
   }
   for (const [index, monitor] of model.monitors.entries()) {
@@ -714,9 +738,9 @@ export function networkFault(
 ): ReferenceState | undefined {
   const queued = queuedMessageOf(model, state, action);
   const { kind, process } = action;
-  if (queued === undefined || kind === 'deliver' || isSpared(model, kind, process)) {
-    return undefined;
-  }
+  if (queued === undefined || kind === 'deliver') return undefined;
+  if (kind === 'reorder' && isConnection(model, queued)) return overtaken(model, state, queued);
+  if (isSpared(model, kind, process)) return undefined;
   if (isClosing(model, queued)) return undefined;
   const { letters } = state;
   const rest = letters.filter((other) => other !== queued);
@@ -730,11 +754,30 @@ export function networkFault(
     }
     case 'reorder': {
       const [head] = queueFor(model, state, queued);
-      const mayOvertake = model.network.order === 'fifo' && !isConnection(model, queued);
-      if (!mayOvertake || head === queued) return undefined;
+      if (model.network.order !== 'fifo' || head === queued) return undefined;
       return used && { ...used, letters: [queued, ...rest] };
     }
   }
+}
+
+/** The state after a request of a restarted client has overtaken those of its earlier lives. Undefined if it can't. */
+function overtaken(
+  model: Model,
+  state: ReferenceState,
+  queued: ReferenceMessage,
+): ReferenceState | undefined {
+  const { from, to } = queued;
+  const traits = serverTraits(model, to)?.lateRequests;
+  if (traits === undefined) return undefined;
+  const queue = queueFor(model, state, queued);
+  const messages = queue.map(({ message }) => message);
+  const after = overtaking(traits, from, messages, queue.indexOf(queued))?.map(({ at, fields }) => {
+    if (fields === undefined) return queue[at]!;
+    const { message, key } = newMessage(model, from, { ...messages[at]!, ...fields, to });
+    return { ...queue[at]!, message, key };
+  });
+  const others = state.letters.filter((one) => !queue.includes(one));
+  return after && { ...state, letters: [...others, ...after] };
 }
 
 /** The messages in flight from one process to another, in the order of sending. */
@@ -838,7 +881,9 @@ function restarted(
   const given = process.declaration.inputs[process.input];
   const input = isLost ? given : restartInput(given, recovered);
   const step = chartStep(model, state, process, { kind: 'start', input });
-  const closed = withClosedConnections(model, used, id, (event) => newMessage(model, id, event));
+  const closed = withClosedConnections(model, withOrphans(used, id), id, (event) =>
+    newMessage(model, id, event),
+  );
   const marked = withMarkedMessages(model, closed, id, (event) => newMessage(model, id, event));
   return { ...stepOf(marked, process, step), durable: isLost ? emptyDisk : recovered };
 }
@@ -915,7 +960,10 @@ function mayTimeOut(
       (one) => one.declaration.id === other && tags.some((tag) => one.state.snapshot.hasTag(tag)),
     );
     const isSuspect =
-      isCutOff || hasMovedOn || process.suspects[timer.id]?.includes(other) === true;
+      isCutOff ||
+      hasMovedOn ||
+      process.suspects[timer.id]?.includes(other) === true ||
+      isAbandoned(process.declaration, process.orphans, { id: timer.id, client: other });
     return !isSuspect || isOnItsWay(model, state, id, other);
   };
   return (

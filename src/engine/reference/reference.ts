@@ -25,13 +25,8 @@ import {
   queueIndex,
 } from '../../protocol/server.ts';
 import { candidateLosses, lostInCrash, withResends } from './reference-crashes.ts';
-import {
-  failingTimers,
-  orphansAfterStep,
-  sessionsAt,
-  ticksOfFailure,
-  withHeartbeats,
-} from './reference-failures.ts';
+import { failingTimers, orphansAfterStep, sessionsAt } from './reference-failures.ts';
+import { ticksOfUnordered, unorderedTimers, withHeartbeats } from './reference-heartbeats.ts';
 import { isClosing, lifetimesIn, stillOverdue, timersWhileDown } from './reference-servers.ts';
 import { orphansAfterCrash, sortedSessions } from '../system/sessions.ts';
 import { commitsFirst, cutsSteps, storesTimers, writesTimer } from '../system/server-restarts.ts';
@@ -531,6 +526,8 @@ function crashed(
     paused: false,
     ...timers,
     ...stillOverdue(process, timers.ticks),
+    limits: {},
+    resumed: {},
     suspects: {},
     orphans: sortedSessions(orphans),
   };
@@ -615,12 +612,12 @@ function ticksOf(model: Model): readonly Action[] {
 }
 
 /** The ticks that are left for each timer and message that time has to wait for. */
-function deadlinesIn(state: ReferenceState): readonly number[] {
+function deadlinesIn(model: Model, state: ReferenceState): readonly number[] {
   const ofTimers = state.processes.flatMap((process) => {
     if (awake(state, process.declaration.id) === undefined) return [];
-    const failures = failingTimers(state, process);
+    const unordered = unorderedTimers(model, state, process);
     return Object.entries(process.ticks).flatMap(([id, left]) =>
-      failures.includes(id) ? [] : left,
+      unordered.includes(id) ? (process.limits?.[id] ?? []) : left,
     );
   });
   const deliverable = state.letters.filter(
@@ -641,7 +638,7 @@ function tickLater(
   const { timeouts, tick = 1 } = model.time;
   const count = (ms ?? tick) / tick;
   if (timeouts !== 'timed' || !Number.isInteger(count) || count < 1) return undefined;
-  if (deadlinesIn(state).some((left) => left < count)) return undefined;
+  if (deadlinesIn(model, state).some((left) => left < count)) return undefined;
   const isAtHorizon = state.time !== undefined && state.time === model.time.horizon;
   if (isAtHorizon && !state.processes.some((one) => waitsForTime(model, state, one)))
     return undefined;
@@ -663,11 +660,13 @@ function tickLater(
 /** Whether a process at the horizon has a timer, has depended on its clock, or ignores something only for now. */
 function waitsForTime(model: Model, state: ReferenceState, process: ReferenceProcess): boolean {
   const { declaration, ticks, isWatched } = process;
-  const failures = failingTimers(state, process);
+  const unordered = unorderedTimers(model, state, process);
+  const holdsUp = (left = Infinity) =>
+    left < Infinity && (left > 0 || awake(state, declaration.id) !== undefined);
   const isRunning = ([id, left]: readonly [string, number]) =>
-    failures.includes(id)
-      ? ticksOfFailure(model, process, id, left - 1) !== left
-      : left > 0 || awake(state, declaration.id) !== undefined;
+    unordered.includes(id)
+      ? ticksOfUnordered(model, process, id, left - 1) !== left || holdsUp(process.limits?.[id])
+      : holdsUp(left);
   if (Object.entries(ticks).some(isRunning) || isWatched === true) return true;
   if (awake(state, declaration.id) === undefined) return false;
   const mayWait = model.network.delivery === 'keeps' || model.network.ignored === 'deferred';
@@ -707,11 +706,17 @@ function withClockLater(
   );
   if (offsets.length === 0 || (drift !== 0 && !isNoticed)) return undefined;
   if (drift !== 0 && !canFail(model, 'drift', process.declaration)) return undefined;
-  const failures = failingTimers(later, process);
+  const unordered = unorderedTimers(model, later, process);
   const ticks = Object.entries(process.ticks).map(([id, before]) => {
     const left = before - count - drift;
-    return [id, failures.includes(id) ? ticksOfFailure(model, process, id, left) : left] as const;
+    return [
+      id,
+      unordered.includes(id) ? ticksOfUnordered(model, process, id, left) : left,
+    ] as const;
   });
+  const limits = Object.entries(process.limits ?? {}).map(
+    ([id, limit]) => [id, Math.max(0, limit - count - drift)] as const,
+  );
   const left = Object.fromEntries(ticks);
   const isMissed =
     awake(later, process.declaration.id) === undefined &&
@@ -720,6 +725,7 @@ function withClockLater(
     ...process,
     offsets,
     ticks: left,
+    limits: Object.fromEntries(limits),
     isWatched: false,
     ...(isMissed && { isOverdue: true }),
   };

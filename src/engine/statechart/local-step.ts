@@ -140,9 +140,11 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
       case actionTypes.emit: {
         if (place.policy.emissions === 'dropped') break;
         const emitted = emittedEvent(place, (params as { event: unknown }).event);
-        const event =
-          place.policy.asSent?.(emitted, place.event, place.from?.snapshot.context ?? {}) ??
-          emitted;
+        const { asSent } = place.policy;
+        const event = asSent
+          ? asSent(emitted, place.event, place.from?.snapshot.context ?? {})
+          : emitted;
+        if (event === undefined) break;
         emissions.push({ event, context: info.context, state });
         if (place.policy.madeUpIds.size === 0 && freezeIfJson(event)) break;
         const cause = place.from === undefined ? '' : ` on event "${place.event.type}"`;

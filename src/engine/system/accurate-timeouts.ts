@@ -9,6 +9,7 @@ import type { Timer } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { isClosingItem } from './connections.ts';
 import type { ProcessSteps } from './process-steps.ts';
+import { isAbandoned } from './sessions.ts';
 import { disabled, onlyLocal, type Effect, type EffectParts } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
 
@@ -38,9 +39,18 @@ export function accurateTimeout(
   const table = steps.table(waiting.index);
   const name = table.timers.awaitsOf(timer);
   if (steps.stateSlots.model.time.timeouts !== 'accurate' || name === undefined) return [[]];
-  const { state, suspects } = table.local(waiting.local);
-  const suspected = suspects[state.timers.findIndex(({ id }) => id === timer.id)] ?? [];
+  const { state, suspects, silence } = table.local(waiting.local);
   const awaited = awaitedBy(steps, waiting, timer);
+  const { processes } = steps.stateSlots.model;
+  const suspected = [
+    ...(suspects[state.timers.findIndex(({ id }) => id === timer.id)] ?? []),
+    ...awaited.filter((other) =>
+      isAbandoned(table.declaration, silence.orphans, {
+        id: timer.id,
+        client: processes[other]!.id,
+      }),
+    ),
+  ];
   if (awaited.length === 0) return [];
   const endsIf = (tags: readonly string[], first: readonly Effect[]) =>
     awaited.reduce<readonly (readonly Effect[])[]>(

@@ -2,6 +2,7 @@
  * What the restart of a client does to its connections with ready-made servers: see `connectionClosed`. An effect sees
  * only one slot, so the channels for replies record that `connectionClosed` is in flight.
  */
+import { markOf, overtaking } from '../../protocol/late-requests.ts';
 import {
   closesConnection,
   connectionClosed,
@@ -9,7 +10,8 @@ import {
   serversOf,
 } from '../../protocol/server.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
-import { markOf, needsMarks } from './sessions.ts';
+import type { ProcessSteps } from './process-steps.ts';
+import { needsMarks } from './sessions.ts';
 import { disabled, type Effect, type Move } from './slot-tables.ts';
 import type { ChannelSlot, StateSlots } from './state-slots.ts';
 
@@ -62,6 +64,32 @@ export function markingEffects(stateSlots: StateSlots, client: number): readonly
       const { local, inbox } = stateSlots.pair(server, value);
       return stateSlots.pairValue(server, local, inBag(inbox));
     });
+  });
+}
+
+/** The moves in which a request of a restarted client overtakes those of its earlier lives: see `late-requests.ts`. */
+export function overtakingMoves(
+  { stateSlots, actions }: ProcessSteps,
+  { slot, from, to, channel }: ChannelSlot,
+  value: number,
+): readonly Move[] {
+  const { model, messageTable } = stateSlots;
+  const traits = model.processes[to]!.server?.lateRequests;
+  if (traits === undefined) return [];
+  const items = channel.items(value);
+  const messages = items.map((item) => messageTable.messageOf(item));
+  const queue = messages.map((message) => messageTable.message(message).event);
+  return messages.flatMap((message, index) => {
+    const after = overtaking(traits, model.processes[from]!.id, queue, index)?.map(
+      ({ at, fields }) => {
+        const { from: _from, ...sent } = messageTable.envelope(messages[at]!);
+        return messageTable.itemLike(items[at]!, messageTable.number(from, { ...sent, ...fields }));
+      },
+    );
+    if (after === undefined) return [];
+    const place = messages.indexOf(message) < index ? index + 1 : undefined;
+    const own = stateSlots.queueValue(slot, channel.holding(value, after));
+    return { own, action: actions.message('reorder', message, place), effects: [] };
   });
 }
 

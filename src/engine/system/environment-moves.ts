@@ -8,7 +8,7 @@ import { suspicionsAtCut } from './accurate-timeouts.ts';
 import { sameSlots } from '../explore/transition-system.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './time/clock.ts';
-import { isClosingItem, reopeningEffects } from './connections.ts';
+import { isClosingItem, overtakingMoves, reopeningEffects } from './connections.ts';
 import { crashLossMoves } from './crash-losses.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
@@ -467,7 +467,10 @@ export class ChannelMoves {
     const messages = items.map((item) => messageTable.messageOf(item));
     const kinds = this.#steps.messageFaults(to);
     stateSlots.inboxes.sizes.queueFaults += kinds.length * items.length;
-    const moves: Move[] = [...crashLossMoves(this.#steps, queue, value)];
+    const moves: Move[] = [
+      ...crashLossMoves(this.#steps, queue, value),
+      ...overtakingMoves(this.#steps, queue, value),
+    ];
     // The fault of one item in a row of equal ones leaves the same queue as that of any other.
     let queues: Partial<Record<FaultKindOn<'message'>, number>> = {};
     for (let at = 0; at < items.length; at += 1) {

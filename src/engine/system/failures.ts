@@ -1,10 +1,8 @@
-import type { Time } from '../../protocol/faults.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
-import type { Timer } from '../statechart/local-state.ts';
 import { timersCalled } from '../statechart/names.ts';
 import { isTimerCalled } from './action.ts';
-import { ticksOf, type Clock } from './time/clock.ts';
+import type { Clock } from './time/clock.ts';
 
 /**
  * Whose heartbeats a process misses. A timer among the `failures` of its role, such as that of a session, is a failure as
@@ -26,6 +24,8 @@ export interface SessionTimer {
   /** The ID of the timer. */
   readonly id: string;
   readonly client: ProcessId;
+  /** For `laterSessionsOf`: a process to which the client's new life has sent a message, maybe through others. */
+  readonly relay?: ProcessId;
 }
 
 /** All heartbeats arrive. */
@@ -84,17 +84,6 @@ export function silenceAfter(silence: Silence, change: SilenceChange): Silence {
 export function silenceText({ stopped, cutOff, orphans }: Silence): string {
   const count = stopped.length + cutOff.length + orphans.length;
   return count === 0 ? '' : JSON.stringify([stopped, cutOff, orphans]);
-}
-
-/**
- * The ticks that a timer has left after its clock has moved, while it is a failure. If heartbeats arrive in time, they
- * keep restarting it. If they may be late, it runs out, and then waits without holding up time.
- *
- * @param left - The ticks that it would have left as an ordinary timer.
- */
-export function failureTicks(timer: Timer, left: number, time: Time, isAwaiting: boolean): number {
-  const whole = ticksOf(timer, time);
-  return isAwaiting && (time.delayMax ?? Infinity) < whole ? whole : Math.max(0, left);
 }
 
 /** The clock as the other timers see it: those that are failures, by index, are never due. */

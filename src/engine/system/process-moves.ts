@@ -154,7 +154,7 @@ export class ProcessMoves {
   #pauses(index: number, { local, inbox }: Pair): readonly Move[] {
     if (!this.#steps.canFail('pause', index)) return [];
     const { stateSlots, actions } = this.#steps;
-    const paused = this.#steps.table(index).with(local, { paused: true });
+    const paused = this.#steps.table(index).timers.pausing(local, true);
     const own = stateSlots.pairValue(index, paused, inbox);
     const effects = [
       ...stateSlots.use('pause', index),
@@ -166,7 +166,7 @@ export class ProcessMoves {
 
   #resumption(index: number, { local, inbox }: Pair): Move {
     const { stateSlots, actions } = this.#steps;
-    const resumed = this.#steps.table(index).with(local, { paused: false });
+    const resumed = this.#steps.table(index).timers.pausing(local, false);
     const own = stateSlots.pairValue(index, resumed, inbox);
     const effects = [...this.#steps.resumeReceiving(index), ...stateSlots.noticed('resume', index)];
     return { own, action: actions.life('resume', index), effects };

@@ -37,6 +37,7 @@ import {
   type TimerChanges,
 } from './time/clock.ts';
 import { ClockReads, isTakenLater, type TimedModel } from './time/clock-reads.ts';
+import { withRenewal } from './time/heartbeats.ts';
 import { timeAfter } from './time/horizon.ts';
 import type { SessionTimer } from './failures.ts';
 import { Merging, type Trial } from './forms/merging.ts';
@@ -499,7 +500,10 @@ export class ProcessTable {
     const before = this.#watching(from, this.#dependsOnTime(local, trigger, step));
     const stays = before === from && !from.paused && isIgnored(step, state);
     if (stays) return { next: local, step };
-    return this.#outcome(step, this.#withOrphans(before, local, step, trigger), state.timers);
+    const request = trigger.kind === 'event' ? trigger.event : undefined;
+    const changes = withRenewal(this.#model, this.declaration, step, request);
+    const condition = this.#withOrphans(before, local, step, trigger);
+    return this.#outcome(step, condition, state.timers, changes);
   }
 
   /** Whether a step at the horizon reads the clock, unless the chart ignores its event for good. */
@@ -537,7 +541,8 @@ export class ProcessTable {
     if (clock.remaining.length > 0) {
       // Timers stand still if they are failures, or are due in a paused process.
       const later = this.timers.ticked(local, 1);
-      if (later < 0 || !areSameItems(this.local(later).clock.remaining, clock.remaining))
+      const countsOf = ({ remaining, limits = [] }: Clock) => [...remaining, ...limits];
+      if (later < 0 || !areSameItems(countsOf(this.local(later).clock), countsOf(clock)))
         return false;
     }
     if (!alive || paused) return true;
@@ -559,7 +564,8 @@ export class ProcessTable {
     if (server !== undefined && this.#model.time.timeouts === 'timed') {
       requireLifetimes(id, step.next.timers, this.#model.time);
     }
-    const stepped = this.#clockAfter(from.clock, timers, changes);
+    const counted = this.#clockAfter(from.clock, timers, changes);
+    const stepped = this.timers.afterStep({ clock: counted, silence }, timers, changes);
     // Heartbeats restart timers without a step, so the order in which steps have started them says nothing.
     const hasTurns =
       stepped.turns.length === 0 || !step.next.timers.some((timer) => this.timers.mayFail(timer));

@@ -30,7 +30,7 @@ export function writesTimer(process: Server, { timersStarted }: LocalStep): bool
 
 /** The timers of a restart, if those with these IDs have kept running. */
 export function withStoredTimers(
-  { next, timersStarted }: LocalStep,
+  { next, timersStarted }: TimerChanges,
   stored: readonly string[],
 ): TimerChanges {
   return {

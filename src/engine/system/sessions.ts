@@ -3,7 +3,8 @@
  * process. The heartbeats come from one life of that process, so they end with its crash, even if it restarts.
  */
 import { memoize } from '../../base/maps.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import { isMarkedBy } from '../../protocol/late-requests.ts';
+import { hasEarlierRules, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { TypedEvent } from '../../protocol/server-crashes.ts';
 import { connectionClosed, noticesRestarts } from '../../protocol/server.ts';
@@ -20,22 +21,41 @@ export interface Sessions {
   readonly orphans: readonly SessionTimer[];
 }
 
-/** The field that marks a message whose sender has restarted. It names that sender, because a chart may pass the message on. */
-export function markOf(sender: ProcessId): { readonly fromEarlierLife: ProcessId } {
-  return { fromEarlierLife: sender };
-}
-
-/** Whether a message has the mark of this sender. */
-export function isMarkedBy(message: object, sender: ProcessId | undefined): boolean {
-  return 'fromEarlierLife' in message && message.fromEarlierLife === sender;
-}
-
 /**
  * The orphan that stands for all sessions that a server may still start for a restarted client, for example when a lock
- * passes to a waiter. It lasts until the server handles a message from the client's new life.
+ * passes to a waiter. It lasts until the server handles a message from the client's new life, or from a process that has
+ * got one: see {@link withRelay}.
  */
 export function laterSessionsOf(client: ProcessId): SessionTimer {
   return { id: '', client };
+}
+
+/** The servers that need to know which processes could pass on the requests of a restarted client. */
+export function serversBehindRelays({ processes, faults }: Model): readonly ProcessDeclaration[] {
+  if (faults.crash?.restart !== true || processes.length < 3) return [];
+  return processes.filter((one) => needsMarks(one) && !hasEarlierRules(one));
+}
+
+/** The orphans of a server after one process has sent a message to another, which may now speak for a restarted client. */
+export function withRelay(
+  orphans: readonly SessionTimer[],
+  from: ProcessId,
+  to: ProcessId,
+): readonly SessionTimer[] {
+  const relays = orphans
+    .filter(({ id, client, relay = client }) => id === '' && relay === from && client !== to)
+    .map((one) => ({ ...one, relay: to }));
+  return relays.length === 0 ? orphans : sortedSessions([...orphans, ...relays]);
+}
+
+/** The orphans after the restart of a client, whose new life has no relays yet. */
+export function withAbandoned(
+  orphans: readonly SessionTimer[],
+  client: ProcessId,
+  abandoned: readonly SessionTimer[],
+): readonly SessionTimer[] {
+  const kept = orphans.filter((one) => one.client !== client || one.relay === undefined);
+  return sortedSessions([...kept, ...abandoned]);
 }
 
 /** Whether a role has a timer in both `failures` and `awaits`. */
@@ -46,7 +66,7 @@ export function hasSessions({ failures = [], awaits }: ProcessDeclaration): bool
 }
 
 /**
- * Whether the restart of another process marks its messages to this one: see {@link markOf}. A connection needs
+ * Whether the restart of another process marks its messages to this one: see `markOf`. A connection needs
  * no marks, because `connectionClosed` follows its earlier messages.
  */
 export function needsMarks(server: ProcessDeclaration): boolean {
@@ -106,8 +126,16 @@ export function orphansAfter(
 ): readonly SessionTimer[] {
   const earlier = earlierSenderOf(server, message);
   const stopped = server.revivesSessions ? [] : all.filter(({ id }) => !timersBefore.includes(id));
-  const heard = taken && earlier === undefined ? senderOf(message) : undefined;
-  const unheard = orphans.filter(({ id, client }) => id === '' && client !== heard);
+  const sender = taken && earlier === undefined ? senderOf(message) : undefined;
+  // A sender with a session of its own speaks for itself.
+  const isClient = all.some(({ client }) => client === sender);
+  const heard = orphans.filter(
+    ({ client, relay }) =>
+      client === sender || (relay !== undefined && relay === sender && !isClient),
+  );
+  const unheard = orphans.filter(
+    ({ id, client }) => id === '' && !heard.some((one) => one.client === client),
+  );
   const isOrphan = (session: SessionTimer) => {
     const { client } = session;
     if (client === earlier && closes(server, message)) return true;
@@ -155,6 +183,15 @@ function replacedBy(
   return stopped.filter((one) => one.client === session.client && !isOther(one));
 }
 
+/** Whether an accurate timer suspects a client because the session belongs to its earlier life. */
+export function isAbandoned(
+  server: ProcessDeclaration,
+  orphans: readonly SessionTimer[],
+  session: SessionTimer,
+): boolean {
+  return !hasEarlierRules(server) && includesSession(orphans, session);
+}
+
 /** Whether a list has a session. */
 export function includesSession(
   sessions: readonly SessionTimer[],
@@ -165,6 +202,8 @@ export function includesSession(
 
 /** Sessions in the order that states use, each once. */
 export function sortedSessions(sessions: readonly SessionTimer[]): readonly SessionTimer[] {
-  const byText = new Map(sessions.map((one) => [JSON.stringify([one.id, one.client]), one]));
+  const byText = new Map(
+    sessions.map((one) => [JSON.stringify([one.id, one.client, one.relay]), one]),
+  );
   return [...byText.keys()].sort().map((text) => byText.get(text)!);
 }

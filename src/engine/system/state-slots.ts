@@ -28,6 +28,7 @@ import type { AgeProbes } from './age-probes.ts';
 import { agingOf, type Aging } from './aging.ts';
 import { listOrders } from './any-order.ts';
 import type { SlotQuestion } from './decision-tree.ts';
+import { serversBehindRelays, withRelay } from './sessions.ts';
 import { noticesSilence, type SilenceChange } from './failures.ts';
 import type { FoundOrders } from './forms/found-orders.ts';
 import { Merging, type Comparison } from './forms/merging.ts';
@@ -356,13 +357,37 @@ export class StateSlots {
     const emitted = step.emissions.slice(0, count).map(({ event }) => event);
     return [
       ...emitted.flatMap((event, at) =>
-        'to' in event && isSent(at) ? [this.#send(from, event as SentMessage)] : [],
+        'to' in event && isSent(at)
+          ? [this.#send(from, event as SentMessage), ...this.#relaying(from, event.to as string)]
+          : [],
       ),
       ...this.#observe(
         from,
         emitted.filter((event) => !('to' in event)),
       ),
     ];
+  }
+
+  /** The effects of a message on the servers that wait to hear from a restarted client: see `withRelay`. */
+  #relaying(sender: number, to: string): readonly Effect[] {
+    const { processes } = this.model;
+    const from = processes[sender]!.id;
+    return serversBehindRelays(this.model).flatMap((server) => {
+      if (server.id === from || server.id === to) return [];
+      const index = processes.indexOf(server);
+      const table = this.processes[index]!;
+      const note = (value: number) => {
+        const { local, inbox } = this.pair(index, value);
+        const { silence } = table.local(local);
+        const orphans = withRelay(silence.orphans, from, to);
+        return this.pairValue(
+          index,
+          table.with(local, { silence: { ...silence, orphans } }),
+          inbox,
+        );
+      };
+      return this.effect(`relay ${from} ${to}`, index, note, onlyLocal);
+    });
   }
 
   /** The effects of a crash on the processes with accurate timers that may wait for an answer. */

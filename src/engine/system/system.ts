@@ -443,6 +443,7 @@ export class System {
     const { processes, environmentSlot, isTimed, partitions, channels, model } = this.stateSlots;
     const hasFaults = faultKindsOn('message').some((kind) => budgetOf(model, kind) !== undefined);
     const mayBreak = (index: number) => model.processes[index]!.server?.connection !== undefined;
+    const mayOvertake = (to: number) => model.processes[to]!.server?.lateRequests !== undefined;
     const moves = environmentSlot >= 0 && (isTimed || partitions.length > 0);
     return [
       ...[...processes.keys()].map((slot) => ({ slot, feed: -1 })),
@@ -450,7 +451,7 @@ export class System {
       ...(moves ? [{ slot: environmentSlot, feed: -1, skipsUnchanged: true }] : []),
       ...channels.flatMap(({ slot, from, to }) => [
         { slot: to, feed: slot },
-        ...(hasFaults || [from, to].some(mayBreak) ? [{ slot, feed: -1 }] : []),
+        ...(hasFaults || [from, to].some(mayBreak) || mayOvertake(to) ? [{ slot, feed: -1 }] : []),
       ]),
     ];
   }

@@ -144,7 +144,7 @@ export class Exchange {
         stopped: this.#renamed(silence.stopped).toSorted(),
         cutOff: this.#renamed(silence.cutOff).toSorted(),
         orphans: sortedSessions(
-          silence.orphans.map(({ id, client }) => ({ id, client: this.#renamed(client) })),
+          silence.orphans.map(({ id, ...processes }) => ({ id, ...this.#renamed(processes) })),
         ),
       },
     });

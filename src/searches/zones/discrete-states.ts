@@ -2,7 +2,8 @@
  * Stores discrete states. A discrete state is a state of the reference interpreter with a variable in place of each
  * time, counter and deadline. A zone bounds these variables.
  */
-import { failingTimers, isRenewed } from '../../engine/reference/reference-failures.ts';
+import { failingTimers } from '../../engine/reference/reference-failures.ts';
+import { isPinned, unorderedTimers } from '../../engine/reference/reference-heartbeats.ts';
 import {
   isDeliverable,
   type ReferenceMessage,
@@ -334,26 +335,55 @@ export class DiscreteStateTable {
     const delayOf = (timer: string) => state.timers.find(({ id }) => id === timer)!.delay;
     const order = process.order.toSorted((one, other) => delayOf(one) - delayOf(other));
     const failing = order.length === 0 ? [] : failingTimers(whole, process);
-    // Some timers await another process, whose heartbeats always restart them in time. They stay at their full
-    // duration, so they need no variable for a deadline.
-    const renewed = failing.filter((timer) => isRenewed(model, process, timer));
+    // If no fault can stop the heartbeats for a timer, it stays at its full duration, and needs no variable.
+    const renewed = failing.filter((timer) => isPinned(model, process, timer));
     if (renewed.some((timer) => isSymbol(process.ticks[timer])))
       terms.giveUp('makes a running timer await another process');
     const running = order.filter((timer) => !renewed.includes(timer));
+    const unordered = order.length === 0 ? [] : unorderedTimers(model, whole, process);
+    const { limits = {}, resumed = {} } = process;
+    const lapsing = order.filter((timer) => limits[timer] === Infinity);
+    const limited = order.filter((timer) => timer in limits && !lapsing.includes(timer));
+    const heard = order.filter((timer) => timer in resumed);
     const suspected = Object.entries(suspects).filter(([, others]) => others.length > 0);
-    const key = `${declaration.id} ${own.id} ${input} ${paused} ${order.join()}|${suspected.join(' ')}|${JSON.stringify(orphans)}|${failing.join()}`;
+    const key = `${declaration.id} ${own.id} ${input} ${paused} ${order.join()}|${suspected.join(' ')}|${JSON.stringify(orphans)}|${[failing, lapsing, limited, heard].join('|')}`;
     const part = this.#intern(key, () => {
-      const ends = running.map((timer) =>
-        terms.variable(`timer ${declaration.id} ${timer}`, 'time', ''),
-      );
+      const variablesFor = (what: string, timers: readonly string[]) =>
+        timers.map((timer) => terms.variable(`${what} ${declaration.id} ${timer}`, 'time', ''));
+      const byTimer = (what: string, timers: readonly string[]) =>
+        variablesFor(what, timers).map(({ symbol }, at) => [timers[at]!, symbol] as const);
+      const ends = variablesFor('timer', running);
+      const sessions = {
+        limits: Object.fromEntries([
+          ...byTimer('limit', limited),
+          ...lapsing.map((timer) => [timer, Infinity] as const),
+        ]),
+        resumed: Object.fromEntries(byTimer('resumed', heard)),
+      };
+      const holdsUpTime = [
+        ...running.map((timer) => !unordered.includes(timer)),
+        ...limited.map(() => true),
+      ];
       const ticks = Object.fromEntries(
         order.map((timer) => [timer, ends[running.indexOf(timer)]?.symbol ?? delayOf(timer)]),
       );
       return {
-        data: { ...process, state, wake: disk && { recovered: disk.data }, order, ticks },
-        variables: [...own.variables, ...ends],
-        ends: running.flatMap((timer, at) =>
-          paused || wake || failing.includes(timer) ? [] : own.variables.length + at,
+        data: {
+          ...process,
+          state,
+          wake: disk && { recovered: disk.data },
+          order,
+          ticks,
+          ...sessions,
+        },
+        variables: [
+          ...own.variables,
+          ...ends,
+          ...variablesFor('limit', limited),
+          ...variablesFor('resumed', heard),
+        ],
+        ends: holdsUpTime.flatMap((holds, at) =>
+          paused || wake || !holds ? [] : own.variables.length + at,
         ),
       };
     });
@@ -361,6 +391,8 @@ export class DiscreteStateTable {
     return withTerms(part, [
       ...own.terms,
       ...running.map((timer) => this.#deadline(clock, process.ticks[timer]!)),
+      ...limited.map((timer) => this.#deadline(clock, limits[timer]!)),
+      ...heard.map((timer) => this.#deadline(clock, resumed[timer]!)),
     ]);
   }
 

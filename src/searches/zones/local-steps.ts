@@ -61,6 +61,7 @@ export class SymbolicSteps implements SymbolRules {
    * tick is one millisecond. It has no drift, because `waits` accounts for that.
    */
   readonly model: ReferenceModel;
+  readonly declared: Model;
   readonly isTimed: boolean;
   readonly waits: ZoneClocks;
   readonly histories: Histories;
@@ -79,6 +80,7 @@ export class SymbolicSteps implements SymbolRules {
   );
 
   constructor(model: Model) {
+    this.declared = model;
     this.fields = new Fields(model);
     this.isTimed = model.time.timeouts === 'timed';
     this.waits = new ZoneClocks(model, this.terms);
@@ -277,6 +279,12 @@ export class SymbolicSteps implements SymbolRules {
 
   isOverdue({ declaration, ticks }: ReferenceProcess, id: string): boolean {
     return !this.terms.isAtMost(this.waits.clockOf(declaration.id).symbol, ticks[id]!);
+  }
+
+  isBeyond({ declaration }: ReferenceProcess, deadline: number, ticks: number): boolean {
+    const { terms, waits } = this;
+    if (!isSymbol(deadline)) return deadline > ticks;
+    return !terms.isAtMost(deadline, terms.add(waits.clockOf(declaration.id).symbol, ticks));
   }
 
   isSameData(one: unknown, other: unknown): boolean {

@@ -299,6 +299,8 @@ export class ZoneGraph {
       ({ declaration }) => declaration.id === neighborhood.actor,
     );
     const isStart = typeof action === 'number';
+    if (!isStart && action.kind === 'reorder' && old.some(({ isSummary }) => isSummary))
+      this.#steps.terms.giveUp('lets a request overtake others that have piled up');
     // A delivery or a loss takes one copy from a summary, whereas a partition or a restart loses all its copies.
     const takesOne =
       !isStart && 'from' in (action.kind === 'crash' ? (action.during?.action ?? action) : action);

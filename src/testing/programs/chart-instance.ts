@@ -16,12 +16,14 @@ import {
   hasSessions,
   includesSession,
   laterSessionsOf,
-  markOf,
   needsMarks,
   orphansAfter,
   sessionsIn,
 } from '../../engine/system/sessions.ts';
 import type { TimerChanges } from '../../engine/system/time/clock.ts';
+import { heartbeatsOf, withRenewal } from '../../engine/system/time/heartbeats.ts';
+import { markOf } from '../../protocol/late-requests.ts';
+import { mixBits } from '../../base/random.ts';
 import { memoize } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
@@ -52,6 +54,8 @@ export interface ChartSetup {
   /** Those that ran before a crash. */
   readonly timers?: readonly RunningTimer[] | undefined;
   readonly watch: (other: ProcessId) => WatchedProcess;
+  /** Decides when sessions expire. */
+  readonly seed: number;
 }
 
 /** What the sessions of a chart need to know about another process. */
@@ -68,6 +72,8 @@ interface ChartTimer extends RunningTimer {
   readonly id: string;
   /** For the timer of a session, the start of each client whose heartbeats it awaits, counted from 1. 0 for an earlier start. */
   readonly lives?: Readonly<Record<ProcessId, number>>;
+  /** For the timer of a session, when it would be due without further heartbeats. */
+  readonly unrenewedMs?: number;
 }
 
 /** The key of a chart's durable context on its disk. */
@@ -77,6 +83,7 @@ const durableKey = 'context';
 export class ChartInstance implements Instance {
   readonly #setup: ChartSetup;
   readonly #isTimed: boolean;
+  #random: number;
   #state: LocalState | undefined;
   #durable: Context | undefined;
   /** In the order in which they were started. */
@@ -84,6 +91,7 @@ export class ChartInstance implements Instance {
 
   constructor(setup: ChartSetup) {
     this.#setup = setup;
+    this.#random = setup.seed;
     this.#isTimed = setup.model.time.timeouts === 'timed';
     this.#durable = setup.disk.get(durableKey) as Context | undefined;
     if (storesTimers(setup.declaration)) this.#timers = (setup.timers ?? []) as ChartTimer[];
@@ -95,13 +103,14 @@ export class ChartInstance implements Instance {
     const take = (trigger: Trigger) => stepper.step(this.#state, { ...trigger, ...clock });
     const step = input.kind === 'refresh' ? undefined : take(this.#makeTrigger(input));
     const state = (this.#state = step?.next ?? this.#state!);
+    const request = input.kind === 'deliver' ? packetEvent(input.packet) : undefined;
     const changes =
       input.kind === 'start'
         ? withStoredTimers(
             step!,
             this.#timers.map(({ id }) => id),
           )
-        : step;
+        : step && withRenewal(this.#setup.model, declaration, step, request);
     const timers = changes === undefined ? this.#timers : this.#timersAfter(changes, clockMs);
     const sessions = step === undefined ? timers : this.#withLives(timers, step, input);
     this.#timers = sessions.map((timer) => this.#withHeartbeats(timer, clockMs));
@@ -218,7 +227,7 @@ export class ChartInstance implements Instance {
     });
   }
 
-  /** Applies a role's `failures`, as `reference-failures.ts` does in ticks. */
+  /** Applies a role's `failures`, as `heartbeats.ts` does in ticks. */
   #withHeartbeats(timer: ChartTimer, clockMs: number): ChartTimer {
     const { declaration, model, watch } = this.#setup;
     if (!isFailureTimer(declaration, timer.name)) return timer;
@@ -228,9 +237,21 @@ export class ChartInstance implements Instance {
       watch(client).isHeard && watch(client).starts === life;
     const isFailure = lives.length === 0 || lives.some(isRenewing);
     if (isFailure === timer.isFailure) return timer;
-    const { tick = 1, delayMax = Infinity } = model.time;
-    const isRenewed = isFailure && delayMax * tick < timer.delayMs;
-    return { ...timer, isFailure, dueMs: isRenewed ? Infinity : clockMs + timer.delayMs };
+    const { delayMs, dueMs, unrenewedMs = dueMs } = timer;
+    if (!this.#isTimed) return { ...timer, isFailure, dueMs: clockMs + delayMs };
+    const { areInTime, least, most, resumption } = heartbeatsOf(model, declaration, delayMs, 1);
+    const isNew = timer.isFailure === undefined;
+    if (isFailure) {
+      const isRenewed = areInTime && (isNew || dueMs > clockMs + resumption);
+      return { ...timer, isFailure, unrenewedMs: dueMs, dueMs: isRenewed ? Infinity : dueMs };
+    }
+    if (isNew) return { ...timer, isFailure };
+    const earliestMs = Math.max(unrenewedMs, clockMs + (dueMs === Infinity ? least : 0));
+    const latestMs = clockMs + Math.min(most, 2 * delayMs);
+    // Bugs lie at the ends of this range.
+    const ends = [earliestMs, Math.ceil((earliestMs + latestMs) / 2), latestMs];
+    this.#random = mixBits(this.#random + 1);
+    return { ...timer, isFailure, dueMs: ends[(this.#random >>> 0) % ends.length]! };
   }
 
   /** Timers fire in the order in which they are due, and equal ones in the order in which they were started. */

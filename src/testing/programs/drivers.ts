@@ -40,7 +40,10 @@ export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<v
     },
   };
   while (!judge.isOver && steps.length < rules.stepsMax) {
-    const move = drawCrashLoss(run, rules) ?? choose(offers, steps.length, findAchiever(run));
+    const move =
+      drawCrashLoss(run, rules) ??
+      drawOvertaking(run, rules) ??
+      choose(offers, steps.length, findAchiever(run));
     if (move === undefined) return;
     await run.take(move);
     if (move.kind !== 'stimulus') continue;
@@ -58,6 +61,13 @@ function drawCrashLoss({ offers, processes }: LiveRun, { fraction }: RandomRules
   const losses = offers.list('drop').filter(({ inCrash }) => inCrash !== undefined);
   if (losses.length === 0 || fraction() >= crashLossShare) return undefined;
   return { kind: 'drop', offer: losses[Math.floor(fraction() * losses.length)]! } as const;
+}
+
+/** Lets a request of a restarted client overtake its earlier ones in every other step in which it can. */
+function drawOvertaking({ network, live }: LiveRun, { fraction }: RandomRules) {
+  if (!live.model.processes.some(({ server }) => server?.lateRequests)) return undefined;
+  const [offer] = network.listOvertaking();
+  return offer && fraction() < 0.5 ? ({ kind: 'reorder', offer, amount: 1 } as const) : undefined;
 }
 
 /** The process that has just reached a milestone: see `Strategy`. */

@@ -2,6 +2,7 @@ import { isObject } from '../../protocol/records.ts';
 import type { StepOffer } from '../../searches/walks/live-strategies.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
+import { overtaking } from '../../protocol/late-requests.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import {
@@ -38,6 +39,8 @@ export interface LiveMessage extends StepOffer {
   readonly cause: number;
   /** How often its sender had started when it was sent. */
   readonly life: number;
+  /** The restarts that its sender had heard of, so that a proxy can speak for a client. */
+  readonly heardLives: LiveProcess['heardLives'];
   /** For the reply of a server that can crash, the request that it answers. */
   readonly request?: Packet;
 }
@@ -118,6 +121,35 @@ export class LiveNetwork {
       ),
       ...servers.map((id) => this.#makeMessage(client, this.#run.findProcess(id), packet)),
     ];
+  }
+
+  /** The requests that can overtake those of their client's earlier lives: see `late-requests.ts`. */
+  listOvertaking(): readonly LiveMessage[] {
+    return this.inFlight.filter((message) => this.#queueAfterOvertaking(message) !== undefined);
+  }
+
+  /** Takes one of {@link listOvertaking}. Returns false for another message. */
+  overtake(message: LiveMessage): boolean {
+    const queue = this.#queueAfterOvertaking(message);
+    if (queue === undefined) return false;
+    const others = this.inFlight.filter(({ channel }) => channel !== message.channel);
+    this.inFlight = [...others, ...queue];
+    return true;
+  }
+
+  #queueAfterOvertaking(message: LiveMessage): readonly LiveMessage[] | undefined {
+    const { from, life, receiver } = message;
+    const traits = receiver.declaration.server?.lateRequests;
+    if (traits === undefined || life === 1 || !this.mayFail(message)) return undefined;
+    const queue = this.inFlight.filter(({ channel }) => channel === message.channel);
+    const events = queue.map(({ packet }) => ({
+      ...packetEvent(packet),
+      type: findMessageType(packet.body) ?? packet.type,
+    }));
+    return overtaking(traits, from, events, queue.indexOf(message))?.map(({ at, fields }) => {
+      const { packet } = queue[at]!;
+      return { ...queue[at]!, packet: { ...packet, body: { ...events[at], ...fields } } };
+    });
   }
 
   /** Lets client libraries react to the crash of a server: see `server-crashes.ts`. */
@@ -208,6 +240,7 @@ export class LiveNetwork {
       sentMs: this.#run.elapsedMs,
       cause: this.#run.steps.at(-1)?.key ?? -1,
       life: sender.starts,
+      heardLives: sender.heardLives,
     };
   }
 

@@ -41,8 +41,8 @@ export interface LiveProcess {
   clockMs: number;
   isPaused: boolean;
   starts: number;
-  /** For each sender, how often it had started when it sent its newest delivered message. */
-  readonly heardLives: Map<ProcessId, number>;
+  /** For each other process, the latest of its starts that a delivered message has come after, directly or through others. */
+  heardLives: ReadonlyMap<ProcessId, number>;
 }
 
 /** A move that a run has taken, with what came of it. Its `amount` and `cut` are those that have had an effect. */
@@ -201,8 +201,9 @@ export class LiveRun {
     switch (kind) {
       case 'deliver':
         this.network.deliver(message);
-        if (message.life > (process.heardLives.get(message.from) ?? 1))
-          process.heardLives.set(message.from, message.life);
+        for (const [id, life] of [...message.heardLives, [message.from, message.life] as const])
+          if (life > (process.heardLives.get(id) ?? 1))
+            process.heardLives = new Map(process.heardLives).set(id, life);
         return {
           kind,
           from: message.from,
@@ -222,6 +223,7 @@ export class LiveRun {
       case 'duplicate':
       case 'reorder':
         if (offer.inCrash !== undefined) return void this.network.loseInCrash(offer.inCrash);
+        if (kind === 'reorder' && this.network.overtake(message)) return undefined;
         this.#spend(kind, process);
         return void this.network[kind](message);
       case 'crash':
@@ -325,19 +327,18 @@ export class LiveRun {
     }
   }
 
-  #instantiate(
-    { id, index, declaration, starts, disk, timers, heardLives }: LiveProcess,
-    mayLog: boolean,
-  ): Instance {
+  #instantiate(process: LiveProcess, mayLog: boolean): Instance {
+    const { id, index, declaration, starts, disk, timers } = process;
     const { live, network } = this;
     const { model } = live;
     const { seed, isInterleaved = false, dateOffsetsMs } = this.options;
+    const ownSeed = mixBits(combinedHash(seed, index) + starts);
     if (declaration.program !== undefined) {
       return new ProgramInstance({
         live,
         declaration,
         disk: new Map(disk),
-        seed: mixBits(combinedHash(seed, index) + starts),
+        seed: ownSeed,
         isInterleaved,
         dateOffsetMs: dateOffsetsMs?.[index] ?? 0,
         mayLog,
@@ -349,12 +350,21 @@ export class LiveRun {
       const other = this.findProcess(otherId);
       const isSilent = !other.instance || (other.isPaused && declaration.suspectsPaused === true);
       const isApart = network.isCut(id, otherId) || network.isCut(otherId, id);
-      const isKnown = other.starts <= (heardLives.get(otherId) ?? 1);
+      const isKnown = other.starts <= (process.heardLives.get(otherId) ?? 1);
       return { starts: other.starts, isHeard: !isSilent && !isApart, isKnown };
     };
     const input = declaration.inputs[model.starts[seed % model.starts.length]![index]!];
     const stepper = live.stepperFor(declaration);
-    return new ChartInstance({ model, declaration, stepper, input, disk, timers, watch });
+    return new ChartInstance({
+      model,
+      declaration,
+      stepper,
+      input,
+      disk,
+      timers,
+      watch,
+      seed: ownSeed,
+    });
   }
 
   /** Lets the effects of a step happen, up to a crash. Returns whether the process is still up. */

@@ -123,8 +123,9 @@ export class LiveOffers implements Offers<LiveOffer> {
           ...network.listCrashLosses().map((inCrash) => ({ ...inCrash.message, inCrash })),
         ];
       case 'duplicate':
-      case 'reorder':
         return this.#findMessages(kind);
+      case 'reorder':
+        return [...this.#findMessages(kind), ...network.listOvertaking()];
       case 'partition':
         if (network.partition !== undefined || this.countLeft(kind) <= 0) return [];
         return listPartitions(live.partitions);

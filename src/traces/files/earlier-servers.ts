@@ -1,68 +1,107 @@
 /**
- * Rebuilds the ready-made servers as earlier versions of Faultline had them, so that old trace files and links still
- * replay.
+ * Rebuilds the ready-made servers and the sessions as earlier versions of Faultline had them, so that old trace files and
+ * links still replay.
  */
+import { FaultlineError } from '../../base/errors.ts';
 import { hasSessions } from '../../engine/system/sessions.ts';
 import { limitOf } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { Role } from '../../protocol/role.ts';
 import { withChangedRoles } from '../../protocol/server-crashes.ts';
-import type { ServerVersion } from '../../protocol/server.ts';
+import type { ServerTraits, ServerVersion } from '../../protocol/server.ts';
 
-/** What each version changes in every server, from the newest to the oldest. */
-const versions = {
-  beforeCrashes: (role) => role,
-  beforeRestarts: (role) => role,
-  beforeRestoredWatches: (role) => role,
-  beforeConnections: withoutOrder,
-} satisfies Record<ServerVersion, (role: Role) => Role>;
+/** The earlier versions, from the oldest. Their stamps count from 1, and today's rules have the next number. */
+const versions: readonly ServerVersion[] = [
+  'beforeConnections',
+  'beforeRestoredWatches',
+  'beforeRestarts',
+  'beforeCrashes',
+  'beforeLateRequests',
+];
 
-/** In all these versions, messages and watches survived a crash of the server, and a request could see an overdue key. */
-const earlierCrashes = { connection: undefined, expiresOnRequest: undefined };
+const currentStamp = versions.length + 1;
 
-/** In the older ones, a restart closed no connection and reset the timers, and a reply could precede its write. */
-const earlierRestarts = { withRestarts: undefined, storesTimers: false, repliesEarly: true };
+/** The version of the rules that a trace or a link of a model records. Undefined without servers and sessions. */
+export function stampOf({ processes }: Model): number | undefined {
+  const affected = processes.find(followsServerRules);
+  // `faultline run` and logs have no connections, which is no version.
+  if (affected === undefined || (affected.revivesSessions && !affected.rules)) return undefined;
+  return affected.rules === undefined ? currentStamp : versions.indexOf(affected.rules) + 1;
+}
+
+function followsServerRules(process: ProcessDeclaration): boolean {
+  return process.server !== undefined || hasSessions(process);
+}
 
 /**
- * The protocol of a model with each earlier version of its ready-made servers and of sessions, newest first. Traces and
- * links don't record a version, so try these protocols if the current one doesn't fit.
+ * A protocol under the rules of a stamp.
+ *
+ * @throws FaultlineError `FL503` for the stamp of a later version.
  */
+export function withStampedRules(protocol: Protocol, stamp: number): Protocol {
+  if (stamp === currentStamp) return protocol;
+  const version = versions[stamp - 1];
+  if (version !== undefined) return withServerVersion(protocol, version);
+  throw new FaultlineError(
+    'FL503',
+    `The run follows version ${stamp} of the rules for servers, but this Faultline only knows versions 1 to ${currentStamp}.`,
+    'run npm install faultline@latest.',
+  );
+}
+
+/** The protocol of a model under each earlier version that makes a difference, newest first. Try these for a file without a stamp. */
 export function withEarlierServers({ protocol, processes, faults }: Model): readonly Protocol[] {
   const mayCrash = limitOf(faults.crash) > 0;
   const mayStop = mayCrash || limitOf(faults.pause) > 0;
   const differs = (process: ProcessDeclaration, version: ServerVersion) => {
     const { server } = process;
-    if (version === 'beforeCrashes') return mayStop && (server ?? hasSessions(process));
+    if (version === 'beforeLateRequests') return followsServerRules(process);
+    if (version === 'beforeCrashes') return mayStop && followsServerRules(process);
     return version === 'beforeRestarts' ? server && mayCrash : server?.earlier?.[version];
   };
-  return (Object.keys(versions) as ServerVersion[])
+  return versions
     .filter((version) => processes.some((process) => differs(process, version)))
-    .map((version) =>
-      withChangedRoles(protocol, (role) => {
-        const { server } = role;
-        const reviving = { ...role, revivesSessions: mayCrash };
-        if (server === undefined) return reviving;
-        const changes = server.earlier?.[version];
-        const isEarlier = mayStop || changes !== undefined;
-        const rules = { ...earlierCrashes, ...(version !== 'beforeCrashes' && earlierRestarts) };
-        const earlier = {
-          ...reviving,
-          ...server.earlier?.beforeCrashes,
-          ...changes,
-          server: { ...server, ...rules, isEarlier },
-        };
-        return changes === undefined ? earlier : versions[version](earlier);
+    .map((version) => withServerVersion(protocol, version))
+    .reverse();
+}
+
+/** A protocol with an earlier version of its ready-made servers and its sessions. */
+export function withServerVersion(protocol: Protocol, rules: ServerVersion): Protocol {
+  const isAtMost = (version: ServerVersion) => versions.indexOf(rules) <= versions.indexOf(version);
+  return withChangedRoles(protocol, (role) => {
+    const { server } = role;
+    const own = { ...role, rules, revivesSessions: isAtMost('beforeCrashes') };
+    if (server === undefined) return own;
+    const { earlier = {}, connection } = server;
+    const traits: ServerTraits = {
+      ...server,
+      connection: connection && { ...connection, repeatsRequests: true },
+      // Messages and watches survived a crash of the server, and a request could see an overdue key.
+      ...(isAtMost('beforeCrashes') && { connection: undefined, expiresOnRequest: undefined }),
+      // A restart closed no connection and reset the timers, and a reply could precede its write.
+      ...(isAtMost('beforeRestarts') && {
+        withRestarts: undefined,
+        storesTimers: false,
+        repliesEarly: true,
       }),
-    );
+    };
+    const changed = {
+      ...own,
+      chart: server.earlierChart?.(role.chart) ?? role.chart,
+      ...(isAtMost('beforeCrashes') && earlier.beforeCrashes),
+      ...earlier[rules],
+      server: traits,
+    };
+    return rules === 'beforeConnections' && earlier[rules] ? withoutOrder(changed) : changed;
+  });
 }
 
 /** A warning if a model has earlier versions of servers, because a check may no longer find its runs. */
 export function earlierServerNotes({ processes }: Model): readonly string[] {
-  const isEarlier = (one: ProcessDeclaration) =>
-    one.server?.isEarlier === true || (one.revivesSessions === true && hasSessions(one));
-  const names = processes.filter(isEarlier).map(({ id }) => `"${id}"`);
-  if (names.length === 0) return [];
+  const earlier = processes.filter((one) => one.rules !== undefined && followsServerRules(one));
+  if (earlier.length === 0) return [];
+  const names = earlier.map(({ id }) => `"${id}"`);
   return [
     `This run only replays with the behavior that ${names.join(' and ')} had in an earlier version of Faultline. Check the spec again for a current verdict.`,
   ];

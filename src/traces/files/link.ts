@@ -23,6 +23,8 @@ export interface Link {
   readonly choices: readonly number[];
   /** The length of a tick in milliseconds, if the run divides the declared tick. */
   readonly tick?: number | undefined;
+  /** If the model has a ready-made server or a session: the version of the rules for them. */
+  readonly serverRules?: number | undefined;
   /** The number of steps up to the selected state. */
   readonly selected: number;
   /** The number of steps before the cycle that repeats forever. Undefined without a cycle. */
@@ -61,6 +63,7 @@ export function linkText(link: Link): string {
     w: pairs(walls.map((side) => side.join('.'))),
     m: mutation,
     u: link.tick?.toString(),
+    r: choices.length === 0 ? undefined : link.serverRules?.toString(),
     t: initial === 0 && choices.length === 0 ? undefined : trace,
     s: isAtEnd ? undefined : String(selected),
     c: cycleStart === undefined ? undefined : String(cycleStart),
@@ -107,6 +110,7 @@ export function linkIn(hash: string): Link | undefined {
     initial: initial ?? 0,
     choices,
     ...(values.has('u') && { tick: Number(values.get('u')) }),
+    ...(values.has('r') && { serverRules: countIn(values.get('r')) }),
     selected: countIn(values.get('s')) ?? choices.length,
     cycleStart: countIn(values.get('c')),
     check: values.get('k'),

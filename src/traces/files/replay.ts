@@ -25,7 +25,7 @@ import {
   type TraceStep,
 } from '../../engine/verdict/trace.ts';
 import { withEarlierClockErrors } from './earlier-drift.ts';
-import { withEarlierServers } from './earlier-servers.ts';
+import { withEarlierServers, withStampedRules } from './earlier-servers.ts';
 import { withLostValues, type ItfTrace, type TraceFile, type TraceFileStep } from './trace-file.ts';
 
 /** A property with its name. */
@@ -45,7 +45,7 @@ interface Path {
 /**
  * Replays a trace file with the current version of the protocol. It uses the file's parameters, mutation,
  * network and faults, and takes each step first in the compiled system and then with XState's public
- * `transition`. If the trace doesn't fit a ready-made server, it tries the server's earlier versions.
+ * `transition`. Ready-made servers follow the version in `serverRules`. Without it, each earlier version is tried.
  * It also accepts clocks that start wrong beyond the fault budgets, as earlier versions did.
  *
  * @param given - Read by `traceFromJson`.
@@ -63,7 +63,8 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
     );
   }
   const property = propertyOf(protocol, file);
-  const model = modelFor(protocol, file);
+  const { serverRules } = file;
+  const model = modelFor(serverRules ? withStampedRules(protocol, serverRules) : protocol, file);
   try {
     return verifiedTrace(model, file, property);
   } catch (error) {
@@ -84,6 +85,7 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
 function* earlierModels(model: Model, file: TraceFile): Generator<Model> {
   const countsDrift = model.faults.drift !== undefined && isCounted(model, 'drift');
   if (countsDrift) yield withEarlierClockErrors(model);
+  if (file.serverRules !== undefined) return;
   for (const protocol of withEarlierServers(model)) {
     const earlier = modelFor(protocol, file);
     yield countsDrift ? withEarlierClockErrors(earlier) : earlier;

@@ -17,6 +17,7 @@ import {
   type TraceProperty,
 } from '../simulation/explain-trace.ts';
 import { startInputs, type ChosenInput } from '../simulation/start-inputs.ts';
+import { stampOf } from './earlier-servers.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
 
@@ -42,6 +43,8 @@ export type TraceFile = Readonly<{
   time?: Time | undefined;
   /** If the trace has shorter ticks than the check: how many of them one clock can gain or lose in one error. */
   ticksPerError?: number | undefined;
+  /** If the model has a ready-made server or a session: the version of the rules for them. */
+  serverRules?: number | undefined;
   /** What the trace shows; null for a trace that leads to an error in the spec. */
   property: TraceProperty | null;
   /** `violated` for a counterexample, `holds` for a trace that satisfies a `reachable` property, or null. */
@@ -116,6 +119,7 @@ export function traceFileOf(
     ...(abstract !== undefined && { abstract }),
   };
   const inputs = startInputs(trace);
+  const serverRules = stampOf(model);
   const exact = withoutLostValues(data);
   const isOld = exact === data && !steps.some(({ action }) => isAnswer(action));
   return {
@@ -129,6 +133,7 @@ export function traceFileOf(
     faults: model.faults,
     ...(model.time.timeouts !== 'nondeterministic' && { time: model.time }),
     ...((model.ticksPerError ?? 1) > 1 && { ticksPerError: model.ticksPerError }),
+    ...(serverRules !== undefined && { serverRules }),
     property: property ? { name: property.name, kind: property.kind, says: property.says } : null,
     verdict: property?.verdict ?? null,
     initial,

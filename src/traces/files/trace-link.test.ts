@@ -228,7 +228,7 @@ it('opens a link that was made before the connections of a server kept their ord
       }),
     });
   const [earlier] = checkSync(protocolWith(false)).properties;
-  const link = linkIn(linkTextTo(earlier!.trace!, 'served')!)!;
+  const link = { ...linkIn(linkTextTo(earlier!.trace!, 'served')!)!, serverRules: undefined };
   const { steps } = traceOfLink(protocolWith(true), link).trace;
   expect(steps.map(({ label }) => label)).toEqual(['deliver up client → server']);
 });

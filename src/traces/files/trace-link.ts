@@ -24,7 +24,7 @@ import type { Trace } from '../../engine/verdict/trace.ts';
 import { checkDigits } from './check-digits.ts';
 import { withEarlierClockErrors } from './earlier-drift.ts';
 import { withChangedRoles } from '../../protocol/server-crashes.ts';
-import { withEarlierServers, withoutOrder } from './earlier-servers.ts';
+import { stampOf, withEarlierServers, withoutOrder, withStampedRules } from './earlier-servers.ts';
 import {
   legacySettings,
   linkLengthMax,
@@ -49,12 +49,15 @@ function linkWith(
   run: Run,
   { initial, choices, lesson }: Pick<Link, 'initial' | 'choices' | 'lesson'>,
 ): Link {
-  const { tick } = runTimingOf(tipOf(run).model);
+  const { model } = tipOf(run);
+  const { tick } = runTimingOf(model);
+  const serverRules = stampOf(model);
   return {
     settings,
     initial,
     choices,
     ...(tick !== undefined && { tick }),
+    ...(serverRules !== undefined && { serverRules }),
     selected: selectedNode(run).depth,
     cycleStart: run.cycles.get(run.tip)?.start,
     check: digitsOf(run),
@@ -124,7 +127,8 @@ export interface OpenedLink {
 }
 
 /** Opens a link as far as the current version of the protocol allows. */
-export function openLink(protocol: Protocol, link: Link): OpenedLink {
+export function openLink(given: Protocol, link: Link): OpenedLink {
+  const protocol = link.serverRules ? withStampedRules(given, link.serverRules) : given;
   const opened = openWithRoles(protocol, link);
   const { crash, pause, partition } = link.settings.budgets;
   if (opened.problems.length === 0 || (crash ?? pause ?? partition) === undefined) return opened;
@@ -149,12 +153,19 @@ function openWithRoles(protocol: Protocol, link: Link): OpenedLink {
     withMissedClocks(protocol, link, opened) ??
     withEarlierDrift(protocol, link, opened) ??
     upToHorizon(protocol, link, opened) ??
+    (link.serverRules === undefined ? withoutStamp(protocol, link, opened) : undefined) ??
+    opened
+  );
+}
+
+/** Opens a link that doesn't say which rules its roles have followed. */
+function withoutStamp(protocol: Protocol, link: Link, opened: OpenedLink): OpenedLink | undefined {
+  return (
     withEarlierRoles(protocol, link, opened, withoutGivingUp) ??
     withEarlierRoles(protocol, link, opened, withoutSuspicion) ??
     withEarlierRoles(protocol, link, opened, withoutOrder) ??
     withEarlierRoles(protocol, link, opened, (role) => withoutOrder(withoutSuspicion(role))) ??
-    onEarlierServers(link, opened) ??
-    opened
+    onEarlierServers(link, opened)
   );
 }
 

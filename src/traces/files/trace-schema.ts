@@ -309,6 +309,10 @@ export const traceFileSchema = z
       z.optional(z.int().check(z.minimum(1))),
       'If the trace has shorter ticks than the check: how many of them one clock can gain or lose in one error.',
     ),
+    serverRules: described(
+      z.optional(z.int().check(z.minimum(1))),
+      'If the model has a ready-made server or a session: the version of the rules for them.',
+    ),
     property: described(
       z.nullable(property),
       'What the trace shows; null for a trace that leads to an error in the spec.',

@@ -56,6 +56,9 @@ export function trafficOf(step: Step): Traffic {
   const inFlight = [...step.before.traffic.inFlight];
   const sent = messagesIn(changes, 'sent').map((envelope) => made(envelope));
   const gone = messagesIn(changes, 'gone').map((envelope) => made(envelope));
+  // A message that only gains a mark stays the same message.
+  if (['restart', 'reorder'].includes(begunIn(action).kind))
+    for (const marked of [...sent]) if (remove(gone, marked)) remove(sent, marked);
   const copies: TrackedMessage[] = [];
   const lost: TrackedMessage[] = [];
   const begun = begunIn(action);
@@ -102,7 +105,8 @@ export function begunIn(action: Action): Action {
 
 /** A text that is the same for equal messages. */
 export function trafficKey(envelope: Envelope): string {
-  return canonical(envelope, 'a message');
+  const marks = { fromEarlierLife: null, lateConnection: null, lateConnections: null };
+  return canonical({ ...envelope, ...marks }, 'a message');
 }
 
 /** The messages that are in flight only after some changes, or only before them. */

@@ -35,6 +35,8 @@ export interface Clock {
   readonly lost: number;
   /** Undefined in a model without clocks. */
   readonly reading: ClockReading | undefined;
+  /** For each running timer, its limit if it belongs to a session: see `heartbeats.ts`. Undefined if none has one. */
+  readonly limits?: readonly (number | undefined)[] | undefined;
   /** Whether a key of a server has outlived its time while the server was down or paused. No request may see that key. */
   readonly isOverdue?: boolean;
 }
@@ -163,6 +165,8 @@ export function clockAfterStep(
 export function clockText(clock: Clock): string {
   const { remaining, turns, gained, lost, reading } = clock;
   if (clock.isOverdue === true) return `overdue ${clockText({ ...clock, isOverdue: false })}`;
+  if (clock.limits)
+    return `${clock.limits.join()} until ${clockText({ ...clock, limits: undefined })}`;
   if (reading !== undefined) {
     const { time, offset, isWatched } = reading;
     return `${remaining.join()} ${turns.join()} ${time} ${offset} ${isWatched}`;

@@ -13,19 +13,26 @@ import {
   ticksOf,
   type Clock,
   type ClockMove,
+  type TimerChanges,
 } from './clock.ts';
 import type { TimedModel } from './clock-reads.ts';
 import { awaitingName } from '../declared-names.ts';
 import {
   areSilent,
-  failureTicks,
   isFailureTimer,
   silenceAfter,
   withoutFailures,
   type SessionTimer,
   type SilenceChange,
 } from '../failures.ts';
-import { abandonedBy, sessionsIn, sortedSessions } from '../sessions.ts';
+import { abandonedBy, sessionsIn, sortedSessions, withAbandoned } from '../sessions.ts';
+import {
+  heartbeatsOf,
+  limitAfter,
+  type HeartbeatModel,
+  type Heartbeats,
+  type SessionChange,
+} from './heartbeats.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -43,6 +50,8 @@ export class TimerTable {
   readonly #model: TimedModel;
   /** For each local state, which timers are failures. */
   readonly #failures = new Map<number, readonly boolean[]>();
+  /** By the delay of a timer. */
+  readonly #heartbeats = new Map<number, Heartbeats>();
 
   constructor(process: TimedProcess, model: TimedModel) {
     this.#process = process;
@@ -56,9 +65,76 @@ export class TimerTable {
     const from = this.#process.local(local);
     const at = from.state.timers.findIndex(({ id }) => id === timer.id);
     if (this.#process.declaration.failures === undefined) return isNext(from.clock, at);
-    const failures = this.#failuresAt(local);
-    if (failures[at] === true) return (from.clock.remaining[at] ?? 0) <= 0;
-    return isNext(withoutFailures(from.clock, failures), at);
+    const unordered = this.#unorderedAt(local);
+    if (unordered[at] !== true) return isNext(withoutFailures(from.clock, unordered), at);
+    const isRenewed = this.#hasLimit(timer) && from.clock.limits?.[at] === undefined;
+    return !isRenewed && (from.clock.remaining[at] ?? 0) <= 0;
+  }
+
+  /** For each running timer, whether it may fire later than it is due, and so doesn't hold up the others. */
+  #unorderedAt(local: number): readonly boolean[] {
+    const { timers } = this.#process.local(local).state;
+    return this.#failuresAt(local).map((isFailure, at) => isFailure || this.#hasLimit(timers[at]!));
+  }
+
+  /** Undefined unless the model is timed, and the timer belongs to a session. */
+  #heartbeatsFor(timer: Timer): Heartbeats | undefined {
+    if (this.#model.time.timeouts !== 'timed' || !this.mayFail(timer)) return undefined;
+    if (this.awaitsOf(timer) === undefined) return undefined;
+    return getOrMake(this.#heartbeats, timer.delay, () =>
+      heartbeatsOf(this.#model as HeartbeatModel, this.#process.declaration, timer.delay),
+    );
+  }
+
+  #hasLimit(timer: Timer): boolean {
+    return this.#heartbeatsFor(timer)?.mayStop === true;
+  }
+
+  /** A clock with the limits of its sessions after a change. */
+  #withLimits(
+    { state, silence, paused, clock }: Pick<ProcessState, 'state' | 'silence' | 'paused' | 'clock'>,
+    changeOf: (timer: Timer, at: number) => Pick<SessionChange, 'limit' | 'cause'>,
+  ): Clock {
+    const limits = state.timers.map((timer, at) => {
+      if (!this.#hasLimit(timer)) return undefined;
+      const change = changeOf(timer, at);
+      return limitAfter(this.#heartbeatsFor(timer)!, {
+        ...change,
+        isSilent: paused || areSilent(silence, timer.id, this.awaitedIn(state, timer)),
+        outlasts: (ticks) => clock.remaining[at]! > ticks,
+        isLimitBeyond: (ticks) => change.limit! > ticks,
+      });
+    });
+    const hasLimits = limits.some((limit) => limit !== undefined);
+    return hasLimits || clock.limits ? { ...clock, limits: hasLimits ? limits : undefined } : clock;
+  }
+
+  /**
+   * The clock after a step, with the limits of the sessions.
+   *
+   * @param before - The timers that ran before the step. The clock still has their limits.
+   */
+  afterStep(
+    { clock, silence }: Pick<ProcessCondition, 'clock' | 'silence'>,
+    before: readonly Timer[],
+    { next: state, timersBefore }: TimerChanges,
+  ): Clock {
+    if (clock.remaining.length === 0 || this.#process.declaration.failures === undefined)
+      return clock;
+    return this.#withLimits({ state, silence, paused: false, clock }, (timer, at) => ({
+      limit: clock.limits?.[before.findIndex(({ id }) => id === (timersBefore[at] ?? timer.id))],
+      cause: timersBefore[at] === undefined ? 'started' : 'kept',
+    }));
+  }
+
+  /** The local state after the process has paused or resumed. It handles no heartbeats while it is paused. */
+  pausing(local: number, paused: boolean): number {
+    const { state, silence, clock: before } = this.#process.local(local);
+    const clock = this.#withLimits({ state, silence, paused, clock: before }, (_, at) => ({
+      limit: before.limits?.[at],
+      cause: paused ? 'fault' : 'unblocked',
+    }));
+    return this.#process.with(local, { paused, clock });
   }
 
   /** Whether a step on a stimulus or a running timer is one of the role's `failures` in a local state. */
@@ -87,10 +163,10 @@ export class TimerTable {
     );
   }
 
-  /** The local state after heartbeats have stopped or resumed. The timers that wait for them start anew. */
+  /** The local state after heartbeats have stopped or resumed. */
   noticing(local: number, change: SilenceChange): number {
     const from = this.#process.local(local);
-    const { state, clock } = from;
+    const { state, clock, paused } = from;
     const orphans =
       change.kind === 'restart'
         ? this.#orphansAtRestart(local, change.process)
@@ -99,10 +175,19 @@ export class TimerTable {
     if (clock.remaining.length === 0) return this.#process.with(local, { silence });
     const before = this.#failuresAt(local);
     const after = this.#failuresIn({ state, silence });
-    const remaining = clock.remaining.map((left, at) =>
-      before[at] === after[at] ? left : ticksOf(state.timers[at]!, this.#model.time),
+    // Under the rules of older traces, a timer has no limit, and starts anew.
+    const remaining = state.timers.map((timer, at) =>
+      before[at] === after[at] || this.#hasLimit(timer)
+        ? clock.remaining[at]!
+        : ticksOf(timer, this.#model.time),
     );
-    return this.#process.with(local, { silence, clock: { ...clock, remaining } });
+    const healed = from.silence.cutOff.filter((id) => !silence.cutOff.includes(id));
+    const changed = { state, silence, paused, clock: { ...clock, remaining } };
+    const limited = this.#withLimits(changed, (timer, at) => ({
+      limit: clock.limits?.[at],
+      cause: this.awaitedIn(state, timer).some((id) => healed.includes(id)) ? 'unblocked' : 'fault',
+    }));
+    return this.#process.with(local, { silence, clock: limited });
   }
 
   /** The orphans after the restart of a client. */
@@ -111,7 +196,7 @@ export class TimerTable {
     const { state, alive, silence } = this.#process.local(local);
     const all = sessionsIn(declaration, state);
     const own = abandonedBy(declaration, state, client);
-    if (!declaration.revivesSessions) return sortedSessions([...silence.orphans, ...own]);
+    if (!declaration.revivesSessions) return withAbandoned(silence.orphans, client, own);
     const silent = state.timers.filter((_, at) => alive && !this.#failuresAt(local)[at]);
     const isAbandoned = ({ id }: SessionTimer) =>
       [silent, own].every((list) => list.some((one) => one.id === id));
@@ -156,9 +241,10 @@ export class TimerTable {
     const from = this.#process.local(local);
     const { alive, paused, clock, state } = from;
     if (clock === freeClock) return move === 1 ? local : -1;
-    const failures = this.#process.declaration.failures && this.#failuresAt(local);
+    const failures = this.#process.declaration.failures && this.#unorderedAt(local);
     const running = failures === undefined ? clock : withoutFailures(clock, failures);
-    if (alive && !paused && hasDueTimer(running, count)) return -1;
+    const isDue = hasDueTimer(running, count) || clock.limits?.some((left = count) => left < count);
+    if (alive && !paused && isDue === true) return -1;
     const moved = tickLater(running, move, this.#model.faults.drift?.ticks ?? 0, count);
     if (moved === undefined) return -1;
     const isMissed = (!alive || paused) && this.hasExpired(state, clock, move * count);
@@ -166,11 +252,12 @@ export class TimerTable {
     if (failures === undefined) return this.#process.with(local, { clock: later });
     const remaining = later.remaining.map((left, at) => {
       if (failures[at] !== true) return left;
-      const timer = state.timers[at]!;
-      const isAwaiting = this.awaitsOf(timer) !== undefined;
-      return failureTicks(timer, clock.remaining[at]! - move * count, this.#model.time, isAwaiting);
+      const heartbeats = this.#heartbeatsFor(state.timers[at]!);
+      const isRenewed = heartbeats?.areInTime === true && clock.limits?.[at] === undefined;
+      return Math.max(isRenewed ? heartbeats.least : 0, clock.remaining[at]! - move * count);
     });
-    return this.#process.with(local, { clock: { ...later, remaining } });
+    const limits = clock.limits?.map((left) => left && Math.max(0, left - move * count));
+    return this.#process.with(local, { clock: { ...later, remaining, limits } });
   }
 
   /** Whether a lifetime that requests test has fewer ticks left than these: see `ServerTraits.expiresOnRequest`. */

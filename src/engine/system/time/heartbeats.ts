@@ -1,0 +1,139 @@
+/**
+ * When the timer of a session can fire in a timed model. Its client sends a heartbeat at a fixed interval, and each one
+ * restarts the timer when it arrives. Heartbeats are no steps, so the timer has two counts instead: the ticks until it may
+ * fire, and its *limit*, the ticks until it must. See ADR 39.
+ *
+ * The limit is undefined while heartbeats are certain to come in time, and `Infinity` if they may be late.
+ */
+import { canFail, limitOf } from '../../../protocol/faults.ts';
+import { hasEarlierRules, type Model, type ProcessDeclaration } from '../../../protocol/model.ts';
+import type { TimerChanges } from './clock.ts';
+
+/** What the heartbeats of a session guarantee. All durations are in ticks. */
+export interface Heartbeats {
+  /** Whether the session lasts as long as its client runs and can reach the server. */
+  readonly areInTime: boolean;
+  /** Whether a fault can stop them. If not, the timer needs no limit. */
+  readonly mayStop: boolean;
+  /** The delay of the timer. */
+  readonly whole: number;
+  /** The least that the session has left when they stop, because the last one can be a whole interval old. */
+  readonly least: number;
+  /** The most that it has left then, because one can still be in flight. */
+  readonly most: number;
+  /** How long the first one can take after they resume. */
+  readonly resumption: number;
+}
+
+/** What the timing of heartbeats depends on. */
+export type HeartbeatModel = Pick<
+  Model,
+  'protocol' | 'parameters' | 'mutation' | 'processes' | 'network' | 'faults' | 'time'
+>;
+
+/** The clients of etcd and ZooKeeper send a heartbeat after a third of the session's time. */
+const heartbeatsPerSession = 3;
+
+/**
+ * The heartbeats for a timer of a server.
+ *
+ * @param tick - The unit of the result, in milliseconds.
+ */
+export function heartbeatsOf(
+  model: HeartbeatModel,
+  server: ProcessDeclaration,
+  sessionMs: number,
+  tick = model.time.tick ?? 1,
+): Heartbeats {
+  const { faults, time } = model;
+  const whole = sessionMs / tick;
+  const delayMs = (time.delayMax ?? Infinity) * (time.tick ?? 1);
+  if (hasEarlierRules(server)) {
+    const areInTime = delayMs < sessionMs;
+    return { areInTime, mayStop: false, whole, least: whole, most: whole, resumption: 0 };
+  }
+  const isPossible = (budget: Parameters<typeof limitOf>[0]) =>
+    Math.min(limitOf(budget), faults.total ?? Infinity);
+  const errorMs = (isServer: boolean) =>
+    model.processes.some(
+      (one) => (one.id === server.id) === isServer && canFail(model, 'drift', one),
+    )
+      ? 2 * faults.drift!.ticks * (time.tick ?? 1)
+      : 0;
+  const intervalMs = server.heartbeatMs ?? sessionMs / heartbeatsPerSession;
+  const gapMs = intervalMs + errorMs(false);
+  // Searches with shorter ticks must see the same durations, so these are rounded to the tick of the protocol.
+  const { tick: grainMs = 1 } = declaredTimeOf(model);
+  const rounded = (ms: number) => Math.ceil((Math.ceil(ms / grainMs) * grainMs) / tick);
+  const mayPart = isPossible(faults.partition) > 0;
+  const mayDrop = mayPart && faults.partition!.messages === 'dropped';
+  const delay = delayMs / tick;
+  const areInTime = gapMs + delayMs + errorMs(true) < sessionMs;
+  const mayStop = mayPart || isPossible(faults.crash) + isPossible(faults.pause) > 0;
+  return {
+    areInTime,
+    mayStop,
+    whole,
+    // A partition also holds up the heartbeat that is in flight.
+    least: mayStop ? Math.max(0, whole - rounded(gapMs) - (mayPart ? delay : 0)) : whole,
+    most: whole + delay,
+    resumption: delay + (mayDrop ? rounded(gapMs) : 0),
+  };
+}
+
+function declaredTimeOf({ protocol, parameters, mutation = '' }: HeartbeatModel) {
+  return protocol.mutations[mutation]?.time ?? protocol.timeFor(parameters);
+}
+
+/** What a step does to the timers, if the request that it handles counts as a heartbeat: see `ServerTraits.renewedBy`. */
+export function withRenewal(
+  { time }: Pick<Model, 'time'>,
+  server: ProcessDeclaration,
+  changes: TimerChanges,
+  request: object | undefined,
+): TimerChanges {
+  const renewedBy = server.server?.renewedBy;
+  if (!renewedBy || !request || time.timeouts !== 'timed' || hasEarlierRules(server))
+    return changes;
+  const { next, timersBefore, timersStarted } = changes;
+  const id = renewedBy(request as never);
+  if (!timersBefore.includes(id)) return changes;
+  return {
+    next,
+    timersBefore: timersBefore.map((one) => (one === id ? undefined : one)),
+    timersStarted: [...timersStarted, id],
+  };
+}
+
+/** The timer of a session, just after something has happened to it. */
+export interface SessionChange {
+  /** Its limit before. For a timer that a step has started, that of the timer that it replaces. */
+  readonly limit: number | undefined;
+  /**
+   * `started`: a step has started the timer. `kept`: it has outlasted a step. `fault`: a fault or a repair has occurred.
+   * `unblocked`: a repair lets heartbeats through that have waited.
+   */
+  readonly cause: 'started' | 'kept' | 'fault' | 'unblocked';
+  /** Whether no heartbeats arrive now. */
+  readonly isSilent: boolean;
+  /** Whether it can't fire within so many ticks. */
+  readonly outlasts: (ticks: number) => boolean;
+  /** Whether `limit` is further away than so many ticks. */
+  readonly isLimitBeyond: (ticks: number) => boolean;
+}
+
+/** The limit of a session's timer after a change. */
+export function limitAfter(heartbeats: Heartbeats, change: SessionChange): number | undefined {
+  const { areInTime, whole, most, resumption } = heartbeats;
+  const { limit, cause, isSilent } = change;
+  const wasSilent = limit !== undefined && limit !== Infinity;
+  if (!isSilent) {
+    if (!areInTime) return Infinity;
+    if (cause === 'started') return undefined;
+    if (!wasSilent) return limit;
+    return change.outlasts(resumption) ? undefined : Infinity;
+  }
+  if (most === Infinity || cause === 'unblocked') return most;
+  if (!wasSilent) return cause === 'fault' ? most : whole;
+  return cause === 'started' && !change.isLimitBeyond(whole) ? whole : limit;
+}
