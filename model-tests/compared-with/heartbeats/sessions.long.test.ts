@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { CheckRun } from '../../../src/check/check-run.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import { storedSlots } from '../../../src/engine/verdict/trace.ts';
-import { withEarlierServers } from '../../../src/traces/files/earlier-servers.ts';
+import { withServerVersion } from '../../../src/traces/files/earlier-servers.ts';
 import { findingsOf } from '../naive-checker/comparison.ts';
 import { naiveSearch } from '../naive-checker/naive-search.ts';
 import {
@@ -92,18 +92,16 @@ describe('Implicit heartbeats', () => {
       ['a restart of the server', sketchOf([longWait, probeFirst, longWait, probeFirst], true)],
       ['a late request for the session', sketchOf([longWait, probeFirst])],
     ])('had other outcomes under the earlier rules, after %s', (_cause, sketch) => {
-      const [earlier] = withEarlierServers(modelOf(implicit(sketch)));
+      const earlier = withServerVersion(implicit(sketch), 'beforeCrashes');
       expect(outcomesOf(implicit(sketch))).toEqual(judged(sketch));
-      expect(outcomesOf(earlier!)).not.toEqual(judged(sketch));
+      expect(outcomesOf(earlier)).not.toEqual(judged(sketch));
     });
 
-    it('are never in flight at a crash, so an explicit one can delay the expiry by delayMax', () => {
+    it('can be in flight at a crash, and delay the expiry by delayMax', () => {
       const beaten = sketchOf([{ kind: 'wait', ticks: sessionTicks + delayMax }, probeFirst]);
-      // The first life has its reply, so its request for the session isn't in flight.
-      const afterReply = (all: readonly string[]) => all.filter((log) => log.startsWith('1 '));
-      const [own, explicit] = [outcomesOf(implicit(beaten)), judged(beaten)].map(afterReply);
-      expect(explicit).toEqual(expect.arrayContaining([...own!]));
-      expect(explicit).toHaveLength(own!.length + 1);
+      const earlier = withServerVersion(implicit(beaten), 'beforeLateRequests');
+      expect(outcomesOf(implicit(beaten))).toEqual(judged(beaten));
+      expect(outcomesOf(earlier)).not.toEqual(judged(beaten));
     });
   });
 });

@@ -292,7 +292,10 @@ export function withServer(protocol: Protocol, roleIndex: number): Protocol {
     streams: [['b']],
     withRestarts: () => ({}),
     storesTimers: roleIndex % 3 > 0,
-    ...(roleIndex % 4 > 1 && { connection: { watchEvents: ['b'] } }),
+    ...(roleIndex % 4 > 1 && {
+      connection: { watchEvents: ['b'], repeatsRequests: roleIndex % 4 === 2 },
+    }),
+    lateRequests: { types: ['a'], events: ['b'] },
     ...(roleIndex % 3 === 1 && { expiresOnRequest: () => true }),
     requests: { a: shape.any, b: shape.any },
   };

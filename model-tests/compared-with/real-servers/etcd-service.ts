@@ -217,7 +217,8 @@ export class EtcdService implements RealService {
       case 'delete':
         return { request_delete_range: { ...rangeFor(operation), prev_kv: operation.prevKv } };
       case 'range': {
-        const { only, descending = only === 'last', sortBy = 'createRevision' } = operation;
+        const { only, descending = only === 'last' } = operation;
+        const { sortBy = only ? 'createRevision' : 'key' } = operation;
         return {
           request_range: {
             ...rangeFor(operation),

@@ -456,7 +456,12 @@ it.each([
 });
 
 it.each<[string, Roles[string], object, (context: never) => boolean]>([
-  ['Redis', redis(), command('SET', 'a', 1), ({ data }: RedisContext) => data?.a !== undefined],
+  [
+    'A persistent Redis',
+    redis({ persistent: true }),
+    command('SET', 'a', 1),
+    ({ data }: RedisContext) => data?.a !== undefined,
+  ],
   [
     'A table',
     table(),

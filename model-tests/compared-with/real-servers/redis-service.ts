@@ -58,24 +58,31 @@ export class RedisService implements RealService {
   /** The time to live that the lock was last given. */
   #lockMs = redisTtlMs;
 
-  private constructor(port: number, ownScripts: Readonly<Record<string, string>>) {
+  private constructor(
+    port: number,
+    ownScripts: Readonly<Record<string, string>>,
+    isPersistent: boolean,
+  ) {
     this.#scripts = ownScripts;
     this.port = port;
     this.#process = new ServerProcess({
       command: existsSync(newerRedis) ? newerRedis : 'redis-server',
       args: [
         ...['--port', String(port), '--bind', '127.0.0.1', '--dir', this.#folder.path],
-        ...['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''],
+        ...(isPersistent ? ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''] : []),
         ...['--repl-diskless-sync-delay', '0'],
       ],
       ping: () => run('redis-cli', ['-e', '-p', String(port), 'PING']),
     });
   }
 
-  /** Starts a server without data, with the Lua of the scripts that `eval` names. */
-  static async start(ownScripts: Readonly<Record<string, string>> = {}): Promise<RedisService> {
+  /** Starts a server without data, with the Lua of the scripts that `eval` names. Unless it is `persistent`, it has Redis's default settings. */
+  static async start(
+    ownScripts: Readonly<Record<string, string>> = {},
+    { persistent = true } = {},
+  ): Promise<RedisService> {
     const [port = 0] = await freePorts(1);
-    const service = new RedisService(port, ownScripts);
+    const service = new RedisService(port, ownScripts, persistent);
     await service.start();
     return service;
   }

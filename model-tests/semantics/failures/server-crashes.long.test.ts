@@ -23,7 +23,7 @@ import type { EventData, Role } from '#faultline/internal';
 import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import {
   earlierServerNotes,
-  withEarlierServers,
+  withServerVersion,
 } from '../../../src/traces/files/earlier-servers.ts';
 import { findingsOf } from '../../compared-with/naive-checker/comparison.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
@@ -40,7 +40,7 @@ const zooKeeper = () => ensemble({ clients: ['client', 'other'] });
 const timed = { timeouts: 'timed', tick: 1000, delayMax: 1 } as const;
 const crash = restartOf('server');
 
-const earlier = (protocol: Protocol) => withEarlierServers(modelOf(protocol))[0]!;
+const earlier = (protocol: Protocol) => withServerVersion(protocol, 'beforeCrashes');
 
 /** The verdict on which the plain search, the reference interpreter, decision diagrams and zones agree. */
 async function verdictOn(protocol: Protocol) {
@@ -108,17 +108,36 @@ const types = (got: readonly EventData[]) => got.map(({ type }) => type).join();
 describe.each([false, true])('With cutsBroadcast %s, the crash of a server', (cutsBroadcast) => {
   const faults = restartOf('server', cutsBroadcast);
   const add = { type: 'update', row: 'a', add: { n: 1 }, returning: true };
-  const servers = [
-    ['Redis', redis(), command('INCR', 'n'), ({ value }: EventData) => value === 2],
-    ['etcd', etcd(), put(1), ({ revision }: EventData) => revision === 3],
-    ['ZooKeeper', zooKeeper(), create(1), ({ type }: EventData) => type === 'nodeExists'],
+  const serversWith = (options: { resends?: boolean }) =>
     [
-      'the table',
-      table({ a: { n: 0 } }),
-      add,
-      ({ fields }: EventData) => (fields as { n: number }).n === 2,
-    ],
-  ] as const;
+      ['Redis', redis(options), command('INCR', 'n'), ({ value }: EventData) => value === 2],
+      ['etcd', etcd(options), put(1), ({ revision }: EventData) => revision === 3],
+      [
+        'ZooKeeper',
+        ensemble({ clients: ['client', 'other'], ...options }),
+        create(1),
+        ({ type }: EventData) => type === 'nodeExists',
+      ],
+      [
+        'the table',
+        table({ a: { n: 0 } }, options),
+        add,
+        ({ fields }: EventData) => (fields as { n: number }).n === 2,
+      ],
+    ] as const;
+  const servers = serversWith({ resends: true });
+
+  it.each([
+    [{}, ['Redis', 'etcd']],
+    [{ resends: false }, []],
+  ])('with the options %o, lets only %o execute a request twice', (options, names) => {
+    const repeating = serversWith(options).filter(
+      ([, server, request, isTwice]) =>
+        plainVerdictOn(ending(server, [[request]], (got) => got.some(isTwice), faults)) ===
+        'violated',
+    );
+    expect(repeating.map(([name]) => name)).toEqual(names);
+  });
 
   it.each(servers)('can leave a request to %s unanswered', (_name, server, request) => {
     const protocol = ending(server, [[request]], (got) => got.length === 0, faults);

@@ -20,8 +20,9 @@ import { createMachine, type AnyStateMachine } from 'xstate';
 import type { EventData } from '#faultline/internal';
 import {
   earlierServerNotes,
-  withEarlierServers,
+  withServerVersion,
 } from '../../../src/traces/files/earlier-servers.ts';
+import type { View } from '../../../src/protocol/view.ts';
 import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import { findingsOf } from '../../compared-with/naive-checker/comparison.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
@@ -30,6 +31,7 @@ import { restartOf, twoLives, twoRequests, withClient } from './restarting-clien
 
 const command = (...args: (string | number)[]) => ({ type: 'command', args });
 const put = (call: number) => unguarded(call, [{ kind: 'put', key: ['a'], value: 1 }]);
+const persistent = () => redis({ persistent: true });
 const zooKeeper = () => ensemble({ clients: ['client'] });
 const inSession = { session: 1 };
 const path = { directory: '', name: 'a', sequence: null };
@@ -51,7 +53,7 @@ function zonesOf(protocol: Protocol): ZoneRun {
 }
 
 /** The protocol under the rules of the versions in which a restart closed no connection. */
-const earlier = (protocol: Protocol) => withEarlierServers(modelOf(protocol))[1]!;
+const earlier = (protocol: Protocol) => withServerVersion(protocol, 'beforeRestarts');
 
 /** Expects a protocol to hold, although it had a counterexample, which must still replay. */
 function expectMended(protocol: Protocol) {
@@ -95,7 +97,7 @@ describe('A server commits before it replies:', () => {
   it.each([
     [
       'Redis',
-      redis(),
+      persistent(),
       command('SET', 'a', 1),
       command('GET', 'a'),
       (event: EventData) => event.value === null,
@@ -126,10 +128,10 @@ describe('A key of Redis ages while the server is down:', () => {
   ] as const;
 
   it.each([
-    ['a key', redis(), key, false],
-    ['a key, with crashes inside steps', redis(), key, true],
-    ['the built-in lock', redis(), lock, false],
-    ['the built-in lock, with crashes inside steps', redis(), lock, true],
+    ['a key', persistent(), key, false],
+    ['a key, with crashes inside steps', persistent(), key, true],
+    ['the built-in lock', persistent(), lock, false],
+    ['the built-in lock, with crashes inside steps', persistent(), lock, true],
   ])('%s', (_title, server, [write, read, isGone], cuts) => {
     const client = twoRequests(write, read, isGone, 1000);
     const protocol = withClient(server, client, restartOf('server', cuts), timed);
@@ -192,7 +194,12 @@ describe('A restarted client has a new connection:', () => {
   it('a blocked pop ends', () => {
     const after = [command('RPUSH', 'q', 1), command('LPOP', 'q')];
     const client = twoLives([command('BLPOP', 'q', 5)], after, ({ value }) => value === null);
-    expect(verdictOn(withClient(redis(), client, faults))).toBe('holds');
+    const protocol = withClient(redis(), client, faults);
+    // Otherwise the pop could still be in flight, and run late.
+    const isBlocked = (view: View) => view.inFlight('command').length === 0;
+    const constraint = (view: View) => view.process('client').alive || isBlocked(view);
+    expect(checkSync({ ...protocol, constraint }).verdict).toBe('holds in bounds');
+    expect(verdictOn(protocol)).toBe('violated');
   });
 
   it('its earlier requests are still executed', () => {
@@ -354,7 +361,7 @@ describe('Among programs,', () => {
       on: { '*': [once.states.reading.on['*'], 'waiting'] },
     };
     const client = { ...once, states: { ...once.states, reading } };
-    const protocol = withClient(redis(), client, restartOf('server'), timed);
+    const protocol = withClient(persistent(), client, restartOf('server'), timed);
     await expect(runs(protocol)).rejects.toThrow('(right)');
     await expect(runs(earlier(protocol))).resolves.toBeUndefined();
   });

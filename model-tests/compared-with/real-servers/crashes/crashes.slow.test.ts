@@ -1,9 +1,9 @@
 /** Real servers and their client libraries judge what the ready-made roles do in a crash of either side. */
-import { modelOf } from 'faultline';
 import * as fc from 'fast-check';
 import { existsSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { withEarlierServers } from '../../../../src/traces/files/earlier-servers.ts';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { withServerVersion } from '../../../../src/traces/files/earlier-servers.ts';
+import type { ServerVersion } from '../../../../src/protocol/server.ts';
 import { postgres } from '../../../user-code/races/postgres-server.ts';
 import { isInstalled } from '../server-process.ts';
 import { zooKeeperJar } from '../zookeeper-service.ts';
@@ -34,7 +34,9 @@ function scriptsFor({ operations }: RunningSubject): Promise<readonly (readonly 
     victim: fc.oneof({ arbitrary: fc.constant(null), weight: 3 }, { arbitrary: client, weight: 1 }),
   });
   const clientCrash = fc.record({ kind: fc.constant('client crash'), call });
-  const steps = fc.array(fc.oneof(plain, plain, plain, clientCrash), {
+  const next = fc.constantFrom(...operations);
+  const lateCall = fc.record({ kind: fc.constant('late call'), call, next });
+  const steps = fc.array(fc.oneof(plain, plain, plain, clientCrash, lateCall), {
     minLength: 1,
     maxLength: 3,
   });
@@ -51,8 +53,36 @@ const lostReply: ScriptStep = {
   victim: null,
 };
 
+const lateWrite: ScriptStep = { kind: 'late call', call: ['client1', 'write'], next: 'read' };
+
+/** Expects that today's rules have the history of a script, and that an earlier version lacks it. */
+async function expectMissedBy(
+  version: ServerVersion,
+  subject: RunningSubject,
+  script: readonly ScriptStep[],
+) {
+  const history = await historyOf(subject, script);
+  const protocol = protocolFor(subject.role, history);
+  const earlier = withServerVersion(protocol, version);
+  expect(explainedCount(protocol, history, subject.shown)).toBe(history.length);
+  expect(explainedCount(earlier, history, subject.shown)).toBeLessThan(history.length);
+}
+
+it('Redis with its default settings loses a write that the earlier rules kept', async ({
+  skip,
+}) => {
+  skip(!isInstalled('redis-server'), 'the server is not installed');
+  const subject = await startRedisSubject(false);
+  onTestFinished(() => subject.stop());
+  const write = { kind: 'call', call: ['client1', 'write'] } as const;
+  const save = { kind: 'call', call: ['client1', 'save'] } as const;
+  const crash = { ...lostReply, held: ['nothing', 'nothing'], before: [] } as const;
+  await expectMissedBy('beforeLateRequests', subject, [write, save, write, crash]);
+});
+
 describe.each([
-  ['Redis with ioredis', isInstalled('redis-server'), startRedisSubject],
+  ['Redis with ioredis', isInstalled('redis-server'), () => startRedisSubject(true)],
+  ['Redis with its default settings', isInstalled('redis-server'), () => startRedisSubject(false)],
   ['etcd with etcd3', isInstalled('etcd'), startEtcdSubject],
   [
     'ZooKeeper with node-zookeeper-client',
@@ -60,7 +90,7 @@ describe.each([
     startZooKeeperSubject,
   ],
   ['PostgreSQL with pg', postgres !== undefined, startTableSubject],
-] as const)('%s', (_title, isThere, start) => {
+] as const)('%s', (title, isThere, start) => {
   let subject: RunningSubject;
   beforeAll(async () => void (isThere && (subject = await start())));
   afterAll(() => (isThere ? subject.stop() : undefined));
@@ -75,12 +105,15 @@ describe.each([
     }
   });
 
-  it('has a history that the earlier rules lack', async ({ skip }) => {
+  // Without persistence, Redis loses the write together with its reply.
+  if (!title.includes('default'))
+    it('loses a reply, which the earlier rules missed', async ({ skip }) => {
+      skip(!isThere, 'the server is not installed');
+      await expectMissedBy('beforeCrashes', subject, [lostReply]);
+    });
+
+  it('runs the write of a dead client late, which the earlier rules missed', async ({ skip }) => {
     skip(!isThere, 'the server is not installed');
-    const history = await historyOf(subject, [lostReply]);
-    const protocol = protocolFor(subject.role, history);
-    const [earlier] = withEarlierServers(modelOf(protocol));
-    expect(explainedCount(protocol, history, subject.shown)).toBe(history.length);
-    expect(explainedCount(earlier!, history, subject.shown)).toBeLessThan(history.length);
+    await expectMissedBy('beforeLateRequests', subject, [lateWrite]);
   });
 });

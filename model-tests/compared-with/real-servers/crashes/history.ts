@@ -54,6 +54,8 @@ export type Call = readonly [client: ClientId, operation: string];
 export type ScriptStep =
   | { readonly kind: 'call'; readonly call: Call }
   | { readonly kind: 'client crash'; readonly call: Call }
+  /** The network holds the call of a client that dies, until its next life has made another. */
+  | { readonly kind: 'late call'; readonly call: Call; readonly next: string }
   | {
       readonly kind: 'server crash';
       /** For each client, what the network holds back before the crash. */
@@ -102,12 +104,25 @@ class ScriptRun {
 
   async take(step: ScriptStep): Promise<void> {
     if (step.kind === 'server crash') return this.#crashServer(step);
+    if (step.kind === 'late call') return this.#callLate(step);
     const [id] = step.call;
     this.#begin(step.call);
     // The server executes the request of a client that dies, but nobody reads the reply.
     if (step.kind === 'client crash') this.#silence(id);
     await Promise.all(this.#lives.get(id)!.pending);
     if (step.kind === 'client crash') await this.#restartClient(id);
+  }
+
+  async #callLate({ call, next }: ScriptStep & { kind: 'late call' }) {
+    const [id] = call;
+    const { relay } = this.#lives.get(id)!;
+    relay.hold('requests');
+    await relay.catching(() => this.#begin(call));
+    this.#silence(id);
+    const release = relay.linger();
+    await this.#restartClient(id);
+    await this.take({ kind: 'call', call: [id, next] });
+    await release();
   }
 
   async #crashServer({ held, before, during, victim }: ScriptStep & { kind: 'server crash' }) {
@@ -213,13 +228,15 @@ export function explainedCount(
     reference
       .stepsAmong(state, reference.candidatesOf(state, process).filter(isWanted))
       .map((step) => step.state);
-  /** Adds the states after steps that no client sees: the server executes a request, or the crash loses a message. */
+  /** Adds the states after steps that no client sees: the server executes a request or saves, or a message is lost or overtaken. */
   const withHiddenSteps = (found: readonly ReferenceState[]) => {
     const all = new Map(found.map((state) => [reference.key(state), state]));
     for (const state of all.values()) {
       for (const process of ['server', ...clients]) {
-        const isHidden = ({ kind }: Action) =>
-          kind === 'drop' || (kind === 'deliver' && process === 'server');
+        const isHidden = ({ kind, ...action }: Action) =>
+          ('event' in action && action.event.type === 'save') ||
+          kind === 'drop' ||
+          (process === 'server' && ['deliver', 'reorder'].includes(kind));
         for (const next of stepsAt(state, process, isHidden)) all.set(reference.key(next), next);
       }
     }

@@ -11,13 +11,16 @@ export class Relay {
   readonly port: number;
   readonly #listener: Server;
   readonly #sockets = new Set<Socket>();
+  readonly #upstream = new Set<Socket>();
   #held: Held = 'nothing';
+  #lingers = false;
   #waiting: (() => void)[] = [];
 
   private constructor(port: number, serverPort: number) {
     this.port = port;
     this.#listener = createServer((client) => {
       const server = connect(serverPort, '127.0.0.1');
+      this.#upstream.add(server);
       this.#forward(client, server, 'requests');
       this.#forward(server, client, 'replies');
     });
@@ -41,10 +44,10 @@ export class Relay {
       if (this.#held === direction) this.#waiting.push(() => to.write(bytes));
       else to.write(bytes);
     });
-    from.on('error', () => to.destroy());
+    from.on('error', () => this.#lingers || to.destroy());
     from.on('close', () => {
       this.#sockets.delete(from);
-      to.end();
+      if (!this.#lingers) to.end();
     });
   }
 
@@ -59,6 +62,22 @@ export class Relay {
     const { length } = this.#waiting;
     send();
     for (let count = 0; count < 50 && this.#waiting.length === length; count += 1) await sleep(5);
+  }
+
+  /**
+   * Keeps the connections to the server open when the client goes, as a slow network does. Returns a function that passes on
+   * what is held, and then ends them.
+   */
+  linger(): () => Promise<void> {
+    const waiting = this.#waiting.splice(0);
+    const upstream = [...this.#upstream];
+    for (const socket of upstream) this.#sockets.delete(socket);
+    this.#lingers = true;
+    return async () => {
+      for (const pass of waiting) pass();
+      await sleep(100);
+      for (const socket of upstream) socket.destroy();
+    };
   }
 
   /** Ends all connections, loses what it holds, and refuses new connections. */

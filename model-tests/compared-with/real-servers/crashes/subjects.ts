@@ -41,14 +41,14 @@ function performing({ sends, gets }: Reports, operations: Operations): LibraryCl
   };
 }
 
-/** Redis with ioredis. */
-export async function startRedisSubject(): Promise<RunningSubject> {
-  const service = await RedisService.start();
+/** Redis with ioredis, either with `appendfsync always` or with its default settings. */
+export async function startRedisSubject(persistent: boolean): Promise<RunningSubject> {
+  const service = await RedisService.start({}, { persistent });
   const command = (...args: string[]) => ({ type: 'command', args });
   return {
     port: service.port,
-    role: redis(),
-    operations: ['write', 'read', 'watch', 'exec'],
+    role: redis(persistent ? { persistent } : {}),
+    operations: ['write', 'read', 'watch', 'exec', 'save'],
     pipelines: true,
     shown: ({ value }) => value,
     kill: () => service.kill(),
@@ -57,6 +57,7 @@ export async function startRedisSubject(): Promise<RunningSubject> {
     async reset() {
       const client = new Redis(service.port, host);
       await client.flushall();
+      await client.save();
       client.disconnect();
     },
     async connect(port, reports) {
@@ -64,13 +65,15 @@ export async function startRedisSubject(): Promise<RunningSubject> {
       await client.ping();
       const exec = async () =>
         (await client.multi().incr('n').exec())?.map(([, one]) => one) ?? null;
+      const perform = performing(reports, {
+        write: [command('INCR', 'n'), () => client.incr('n')],
+        read: [command('GET', 'n'), () => client.get('n')],
+        watch: [command('WATCH', 'n'), () => client.watch('n')],
+        exec: [{ type: 'exec', commands: [['INCR', 'n']] }, exec],
+      });
       return {
-        perform: performing(reports, {
-          write: [command('INCR', 'n'), () => client.incr('n')],
-          read: [command('GET', 'n'), () => client.get('n')],
-          watch: [command('WATCH', 'n'), () => client.watch('n')],
-          exec: [{ type: 'exec', commands: [['INCR', 'n']] }, exec],
-        }),
+        // Redis would take a snapshot by itself after an hour, so the history doesn't show this one.
+        perform: async (name) => void (await (name === 'save' ? client.save() : perform(name))),
         ping: () => client.ping(),
         close: () => client.disconnect(),
       };

@@ -1,0 +1,511 @@
+/** The dangers of real servers that a role has with its default options: late requests, lost writes and ending sessions. */
+import {
+  checkSync,
+  defineProtocol,
+  modelOf,
+  program,
+  replayTrace,
+  role,
+  send,
+  traceToJson,
+  type Protocol,
+  type Time,
+} from 'faultline';
+import { etcd, reads, unguarded } from 'faultline/specs/etcd';
+import { redis } from 'faultline/specs/redis';
+import { table } from 'faultline/specs/table';
+import { ensemble } from 'faultline/specs/zookeeper';
+import { expectNoViolation } from 'faultline/testing';
+import { describe, expect, it } from 'vitest';
+import { assign, createMachine } from 'xstate';
+import type { EventData, Role } from '#faultline/internal';
+import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
+import {
+  earlierServerNotes,
+  withServerVersion,
+} from '../../../src/traces/files/earlier-servers.ts';
+import { linkIn } from '../../../src/traces/files/link.ts';
+import { linkTextTo, traceOfLink } from '../../../src/traces/files/trace-link.ts';
+import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
+import { withDiagrams } from '../../searches/symbolic/comparison.ts';
+import { restartOf, twoLives, twoRequests, withClient } from './restarting-clients.ts';
+
+const command = (...args: (string | number)[]) => ({ type: 'command', args });
+const timed = { timeouts: 'timed', tick: 1000, delayMax: 1 } as const;
+const earlier = (protocol: Protocol) => withServerVersion(protocol, 'beforeLateRequests');
+
+/** The verdict of the plain search. The reference interpreter and decision diagrams must have the same states. */
+async function verdictOn(protocol: Protocol) {
+  const result = checkSync(protocol, { search: 'breadth-first', keepGoing: true });
+  expect(naiveSearch(protocol, Infinity)).toMatchObject({
+    distinct: result.distinctStates,
+    generated: result.generatedStates,
+  });
+  const symbolic = await withDiagrams(protocol, { keepGoing: true });
+  expect(symbolic.distinctStates).toBe(result.distinctStates);
+  return result.properties[0]!.verdict;
+}
+
+function verdictOfZones(protocol: Protocol) {
+  const run = new ZoneRun(modelOf(protocol), ['exact']);
+  while (run.advance(Infinity));
+  if (run.traces.size > 0) return 'violated';
+  return run.proved.size > 0 ? 'holds' : 'unknown';
+}
+
+function amongPrograms(protocol: Protocol) {
+  const rolesFor: Protocol['rolesFor'] = (given) => ({
+    ...protocol.rolesFor(given),
+    idle: program(() => ({})),
+  });
+  return expectNoViolation({ ...protocol, rolesFor }, { seed: 1, runs: 2000, stepsMax: 60 });
+}
+
+/** A client that writes in its first life. Its second life reads twice, and must not see the write only the second time. */
+function readingTwice(
+  server: Role,
+  writes: object[],
+  read: object,
+  sees: (one: EventData) => boolean,
+  time?: Time,
+) {
+  const { states, ...chart } = twoLives(writes, [read], () => false);
+  const { entry } = states.second;
+  const seen = ({ event }: { event: EventData }) => sees(event);
+  const isReply = ({ event }: { event: EventData }) => event.type !== 'sessionExpired';
+  const second = {
+    entry,
+    on: {
+      '*': [
+        { guard: seen, target: 'done' },
+        { guard: isReply, target: 'again' },
+      ],
+    },
+  };
+  const again = { entry, on: { '*': { guard: seen, target: 'wrong' } } };
+  const client = { ...chart, states: { ...states, second, again, done: {} } };
+  return withClient(server, client, restartOf('client'), time);
+}
+
+describe('The request of a dead client', () => {
+  const path = { directory: '', name: 'a', sequence: null };
+  const isOne = ({ value }: EventData) => value === '1';
+
+  describe.each<[string, Role, object, object, (one: EventData) => boolean]>([
+    ['Redis', redis(), command('INCR', 'n'), command('GET', 'n'), isOne],
+    [
+      'etcd',
+      etcd(),
+      unguarded(1, [{ kind: 'put', key: ['a'], value: 1 }]),
+      reads(2, ['a']),
+      ({ found }) => (found as unknown[]).flat().length > 0,
+    ],
+    [
+      'ZooKeeper',
+      ensemble({ clients: ['client', 'client'], sessionTimeoutMs: 6000 }),
+      { type: 'create', session: 1, directory: '', name: 'a' },
+      { type: 'exists', session: 2, path },
+      ({ type }) => type === 'stat',
+    ],
+    [
+      'the table',
+      table(),
+      { type: 'insert', row: 'a', fields: {} },
+      { type: 'read', row: 'a' },
+      ({ fields }) => fields !== null,
+    ],
+  ])('to %s', (name, server, write, read, sees) => {
+    const protocol = readingTwice(server, [write], read, sees);
+
+    it('can run after those of its next life', async () => {
+      expect(await verdictOn(protocol)).toBe('violated');
+      expect(verdictOfZones(readingTwice(server, [write], read, sees, timed))).toBe('violated');
+      expect(checkSync(earlier(protocol)).verdict).toBe('holds');
+    });
+
+    // In most random runs, the sessions of ZooKeeper expire first.
+    if (name !== 'ZooKeeper')
+      it('can do so among programs', () =>
+        expect(amongPrograms(protocol)).rejects.toThrow('(right)'));
+  });
+
+  it('keeps its place among the requests of its life', async () => {
+    const writes = [command('SET', 'a', 1), command('SET', 'a', 2), command('GETSET', 'b', 1)];
+    const both = {
+      type: 'exec',
+      commands: [
+        ['GET', 'a'],
+        ['GET', 'b'],
+      ],
+    };
+    const isWrong = ({ value }: EventData) => String(value) === '1,1';
+    const protocol = withClient(
+      redis(),
+      twoLives(writes, [both, both], isWrong),
+      restartOf('client'),
+    );
+    expect(await verdictOn(protocol)).toBe('holds');
+  });
+
+  it('is still guarded by the WATCH of its connection', async () => {
+    const guarded = [command('WATCH', 'n'), { type: 'exec', commands: [['SET', 'n', 1]] }];
+    const verdictWith = (writes: object[]) => {
+      const client = twoLives(writes, [command('SET', 'n', 2), command('GET', 'n')], isOne);
+      // The first life waits for the reply to WATCH, or else that could be late, too.
+      const [first, ...rest] = client.states.first.entry;
+      const states = {
+        ...client.states,
+        first: { entry: first, on: { reply: 'sent' } },
+        sent: { entry: rest },
+      };
+      return verdictOn(withClient(redis(), { ...client, states }, restartOf('client')));
+    };
+    expect(await verdictWith(guarded)).toBe('holds');
+    expect(await verdictWith([command('GET', 'n'), guarded[1]!])).toBe('violated');
+  });
+
+  it.each([
+    ['WATCH', 'holds'],
+    ['GET', 'violated'],
+  ])(
+    'has the guard of its own life after two restarts, with %s first: %s',
+    async (first, verdict) => {
+      const isUnset = ({ event }: { event: EventData }) => event.value === null;
+      const charge = { type: 'exec', commands: [['INCR', 'n']] };
+      const client = createMachine({
+        initial: 'watching',
+        states: {
+          watching: { entry: send('server', command(first, 'n')), on: { reply: 'reading' } },
+          reading: {
+            entry: send('server', command('GET', 'n')),
+            on: { reply: [{ guard: isUnset, target: 'charging' }, 'done'] },
+          },
+          charging: { entry: send('server', charge), on: { reply: 'done' } },
+          done: {},
+        },
+      });
+      const protocol = defineProtocol({
+        id: 'charging',
+        roles: () => ({ server: redis(), client: role(client) }),
+        faults: { crash: { max: 2, restart: true, roles: ['client'] } },
+        properties: ({ invariant }) => ({
+          once: invariant(
+            'it charges once',
+            (view) => Number(view.process('server').context.data?.n?.value ?? 0) <= 1,
+          ),
+        }),
+      });
+      expect(await verdictOn(protocol)).toBe(verdict);
+    },
+  );
+
+  it('still reaches the watches and the blocked pop of its next life', async () => {
+    const put = unguarded(1, [{ kind: 'put', key: ['a'], value: 1 }]);
+    const watching = twoLives(
+      [put],
+      [{ type: 'watch', key: ['a'] }],
+      ({ type }) => type === 'watchResponse',
+    );
+    expect(await verdictOn(withClient(etcd(), watching, restartOf('client')))).toBe('violated');
+    const popping = twoLives([command('RPUSH', 'q', 1)], [command('BLPOP', 'q', 0)], () => false);
+    const { properties } = checkSync(
+      defineProtocol({
+        id: 'pop',
+        roles: withClient(redis(), popping, {}).rolesFor,
+        faults: restartOf('client'),
+        properties: ({ invariant }) => ({
+          served: invariant('no client waits beside a value', (view) => {
+            const { blocked = [], data = {} } = view.process('server').context as never;
+            return (blocked as []).length === 0 || !('q' in (data as object));
+          }),
+        }),
+      }),
+    );
+    expect(properties[0]!.verdict).toBe('holds');
+  });
+});
+
+describe('A crash of Redis', () => {
+  const token = { client: 'client', attempt: 1 };
+  const crash = restartOf('server');
+  const pairs: [string, object, object, (one: EventData) => boolean][] = [
+    ['a key', command('SET', 'a', 1), command('GET', 'a'), ({ value }) => value === null],
+    [
+      'the lock',
+      { type: 'set', token, px: 9000 },
+      { type: 'set', token },
+      ({ fence }) => fence === 1,
+    ],
+  ];
+
+  it.each(pairs)('can lose %s, unless it is persistent', async (_, write, read, isLost) => {
+    const client = twoRequests(write, read, isLost);
+    const sends = { resends: false };
+    expect(await verdictOn(withClient(redis(sends), client, crash))).toBe('violated');
+    expect(checkSync(withClient(redis({ ...sends, failovers: 1 }), client, crash)).verdict).toBe(
+      'violated',
+    );
+    expect(await verdictOn(withClient(redis({ ...sends, persistent: true }), client, crash))).toBe(
+      'holds',
+    );
+    await expect(amongPrograms(withClient(redis(), client, crash))).rejects.toThrow('(right)');
+  });
+
+  it('loses a suffix of the writes, and brings a deleted key back', async () => {
+    const contents = new Set<string>();
+    const writes = [command('SET', 'a', 1), command('SET', 'b', 1), command('DEL', 'a')];
+    const client = createMachine({ entry: writes.map((one) => send('server', one)) });
+    const protocol = defineProtocol({
+      id: 'suffix',
+      roles: () => ({ server: redis(), client: role(client) }),
+      faults: { crash: { max: 1, roles: ['server'], restart: true } },
+      properties: ({ invariant }) => ({
+        noted: invariant('all is noted', (view) => {
+          const { alive, context } = view.process('server');
+          if (!alive && view.messages.every(({ to }) => to !== 'server'))
+            contents.add(
+              Object.keys(context.data ?? {})
+                .sort()
+                .join(),
+            );
+          return true;
+        }),
+      }),
+    });
+    expect(await verdictOn(protocol)).toBe('holds');
+    expect([...contents].sort()).toEqual(['', 'a', 'a,b', 'b']);
+  });
+
+  it('brings no key back whose time is over', async () => {
+    const client = twoRequests(
+      command('SET', 'a', 1, 'PX', 2000),
+      command('GET', 'a'),
+      ({ value }) => value === '1',
+      3000,
+    );
+    const protocol = withClient(redis({ resends: false }), client, crash, timed);
+    expect([await verdictOn(protocol), verdictOfZones(protocol)]).toEqual(['holds', 'holds']);
+  });
+});
+
+it('etcd sorts a range by key', async () => {
+  const put = (name: string) => unguarded(1, [{ kind: 'put', key: ['jobs', name], value: 1 }]);
+  const entry = [put('b'), put('a'), reads(2, ['jobs'])].map((one) => send('server', one));
+  const startsWithA = ({ event }: { event: EventData }) =>
+    event.call === 2 && String((event.found as [[{ key: string[] }]])[0][0].key) === 'jobs,a';
+  const states = {
+    asking: { entry, on: { '*': { guard: startsWithA, target: 'wrong' } } },
+    wrong: {},
+  };
+  const protocol = withClient(etcd(), { context: { hasRun: true }, initial: 'asking', states }, {});
+  expect([await verdictOn(protocol), await verdictOn(earlier(protocol))]).toEqual([
+    'violated',
+    'holds',
+  ]);
+});
+
+describe('A session of 6 s with delays of up to 1 s', () => {
+  /** A client that waits after its restart, and then relies on the end of its old session. */
+  function waiting(waitMs: number) {
+    const client = createMachine({
+      context: ({ input }: { input: { recovered?: object } }) => ({
+        isBack: 'recovered' in input,
+        hasRun: true,
+      }),
+      initial: 'starting',
+      states: {
+        starting: {
+          always: [{ guard: ({ context }) => context.isBack, target: 'waiting' }, 'holding'],
+        },
+        holding: {},
+        waiting: { after: { [waitMs]: 'sure' } },
+        sure: {},
+      },
+    });
+    return defineProtocol({
+      id: 'sessions',
+      roles: () => ({
+        server: etcd({ sessions: ['client'], ttl: 6000 }),
+        client: role(client, { durable: ['hasRun'] }),
+      }),
+      time: timed,
+      faults: restartOf('client'),
+      properties: ({ invariant }) => ({
+        right: invariant('the old session is gone', (view) => {
+          const hasLease = 'client' in view.process('server').context.store.leases;
+          return !(view.process('client').matches('sure') && hasLease);
+        }),
+      }),
+    });
+  }
+
+  it.each([
+    [7000, 'violated'],
+    [8000, 'holds'],
+  ])('may or may not be gone %d ms after a restart: %s', async (waitMs, verdict) => {
+    const protocol = waiting(waitMs);
+    expect([await verdictOn(protocol), verdictOfZones(protocol)]).toEqual([verdict, verdict]);
+  });
+
+  it('can outlast its time among programs', async () => {
+    const protocol = waiting(6000);
+    await expect(amongPrograms(protocol)).rejects.toThrow('(right)');
+    await expect(amongPrograms(waiting(8000))).resolves.toBeUndefined();
+  });
+
+  /** A client that looks at its clock each second, and trusts its lease unless it has stalled for longer. */
+  function trusting(stallMs: number, pauses: number, heartbeatMs?: number) {
+    const note = assign({ noted: () => Date.now() });
+    const isFresh = ({ context }: { context: { noted: number } }) =>
+      Date.now() - context.noted <= stallMs;
+    const client = createMachine({
+      context: () => ({ noted: Date.now() }),
+      initial: 'trusting',
+      states: {
+        trusting: {
+          after: {
+            1000: [
+              { guard: isFresh, target: 'trusting', reenter: true, actions: note },
+              { target: 'resigned' },
+            ],
+          },
+        },
+        resigned: {},
+      },
+    });
+    return defineProtocol({
+      id: 'trusting',
+      roles: () => ({
+        server: etcd({ sessions: ['client'], ttl: 6000, ...(heartbeatMs && { heartbeatMs }) }),
+        client: role(client),
+      }),
+      time: timed,
+      faults: { pause: { max: pauses, roles: ['client'] } },
+      properties: ({ invariant }) => ({
+        safe: invariant('a client that has just looked has its lease', (view) => {
+          const own = view.process('client');
+          const isSure = own.matches('trusting') && own.now === own.context.noted;
+          return !isSure || 'client' in view.process('server').context.store.leases;
+        }),
+      }),
+    });
+  }
+
+  it.each([
+    [2000, 1, undefined, 'holds'],
+    [3000, 1, undefined, 'violated'],
+    [3000, 1, 1000, 'holds'],
+    [4000, 1, 1000, 'violated'],
+    [2000, 2, undefined, 'violated'],
+  ])(
+    'after a stall of %d ms in %d pauses, with heartbeatMs %s: %s',
+    (stallMs, pauses, heartbeatMs, verdict) => {
+      const protocol = trusting(stallMs, pauses, heartbeatMs);
+      expect(checkSync(protocol, { search: 'auto' }).verdict).toBe(verdict);
+      const inTicks = checkSync(protocol, { search: 'breadth-first', time: { horizon: 14 } });
+      expect(inTicks.verdict).toBe(verdict === 'holds' ? 'holds in bounds' : verdict);
+    },
+  );
+});
+
+describe('A lock server of the user', () => {
+  const restOf = (event: object) => (event as { rest: string[] }).rest;
+
+  /** Each life of the client sends `acquire` along a route, or nothing. Only an expiry frees the lock. */
+  function locking(
+    routes: readonly [readonly string[], readonly string[]],
+    timeouts: Time['timeouts'],
+  ) {
+    const client = twoLives([], [], () => false);
+    const asking = ([to, ...rest]: readonly string[]) =>
+      to === undefined ? {} : { entry: send(to, { type: 'acquire', rest }) };
+    const states = { ...client.states, first: asking(routes[0]), second: asking(routes[1]) };
+    const pass = send(
+      ({ event }) => restOf(event)[0]!,
+      ({ event }) => ({ type: 'acquire', rest: restOf(event).slice(1) }),
+    );
+    const proxy = createMachine({ on: { acquire: { actions: pass } } });
+    const server = createMachine(
+      {
+        initial: 'free',
+        states: { free: { on: { acquire: 'held' } }, held: { after: { session: 'free' } } },
+      },
+      { delays: { session: 3000 } },
+    );
+    return defineProtocol({
+      id: 'locking',
+      roles: () => ({
+        client: role(createMachine({ ...client, states } as object), { durable: ['hasRun'] }),
+        proxy: role(proxy, { count: 2 }),
+        server: role(server, { failures: ['session'], awaits: { session: () => ['client'] } }),
+      }),
+      faults: restartOf('client'),
+      time: timeouts === 'timed' ? timed : { timeouts },
+      properties: ({ leadsTo }) => ({
+        freed: leadsTo('a lock of a restarted client is freed', {
+          whenever: (view) =>
+            view.process('server').matches('held') && view.process('client').matches('second'),
+          eventually: (view) => view.process('server').matches('free'),
+        }),
+      }),
+    });
+  }
+
+  describe.each(['nondeterministic', 'accurate', 'timed'] as const)(
+    'with %s timeouts',
+    (timeouts) => {
+      it.each<[string, string[], string[], string]>([
+        ['ends the session that a dead client has asked for', ['server'], [], 'holds'],
+        ['ends it if that has asked through a proxy', ['proxy1', 'server'], [], 'holds'],
+        ['keeps the session of a restarted client', [], ['server'], 'violated'],
+        ['keeps it behind a proxy', [], ['proxy1', 'server'], 'violated'],
+        ['keeps it behind two proxies', [], ['proxy2', 'proxy1', 'server'], 'violated'],
+      ])('%s', async (_, first, second, verdict) => {
+        expect(await verdictOn(locking([first, second], timeouts))).toBe(verdict);
+      });
+    },
+  );
+});
+
+describe('The stamp of the rules', () => {
+  const twice = twoRequests(
+    { type: 'update', row: 'a', add: { n: 1 }, returning: true },
+    { type: 'read', row: 'a' },
+    ({ fields }) => (fields as { n: number }).n === 2,
+  );
+  const protocol = withClient(table({ a: { n: 0 } }), twice, restartOf('server'));
+  const [old] = checkSync(earlier(protocol)).properties;
+  const file = traceToJson(old!.trace!, { spec: protocol.id, property: old! });
+
+  it('chooses the rules of a trace, which are only tried without it', () => {
+    expect(file.serverRules).toBe(5);
+    for (const serverRules of [5, undefined])
+      expect(
+        earlierServerNotes(replayTrace(protocol, { ...file, serverRules }).model),
+      ).toHaveLength(1);
+    expect(() => replayTrace(protocol, { ...file, serverRules: 6 })).toThrow('FL503');
+    expect(() => replayTrace(protocol, { ...file, serverRules: 7 })).toThrow(
+      'only knows versions 1 to 6',
+    );
+  });
+
+  it('chooses the rules of a link', () => {
+    const text = linkTextTo(old!.trace!, protocol.id)!;
+    const stepsOf = (link: string) => traceOfLink(protocol, linkIn(link)!).trace.steps.length;
+    expect([text, text.replace('r=5&', '')].map(stepsOf)).toEqual([
+      file.steps.length,
+      file.steps.length,
+    ]);
+    expect(() => stepsOf(text.replace('r=5', 'r=6'))).toThrow('FL503');
+  });
+
+  it('is in new traces', () => {
+    const resending = withClient(
+      table({ a: { n: 0 } }, { resends: true }),
+      twice,
+      restartOf('server'),
+    );
+    const [found] = checkSync(resending).properties;
+    expect(traceToJson(found!.trace!, { spec: 'a', property: found! }).serverRules).toBe(6);
+  });
+});
