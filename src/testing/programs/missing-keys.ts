@@ -10,7 +10,7 @@ import {
   stringIn,
   type SyntaxNode,
 } from '../../engine/functions/function-source.ts';
-import { helpersOf } from '../../engine/functions/helpers.ts';
+import { helpersOf } from '../../engine/functions/called-functions.ts';
 import { runFunctionsIn } from '../../engine/functions/outer-variables.ts';
 import type { AbsentName } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
