@@ -519,7 +519,8 @@ function roleUnder({ crash }: Faults, name: string, role: Role): Role {
     limitOf(crash) > 0 && idsOf(name, role).some((id) => isInScope(crash!, { id, role: name }));
   const isCurrent = !hasEarlierRules(role);
   let changed = role;
-  if (mayCrash && mayRestart && isCurrent) changed = { ...role, ...server.withCrashes?.(role) };
+  if (mayCrash && mayRestart && isCurrent)
+    changed = { ...role, ...server.withCrashes?.(role as never) };
   const closes = mayRestart && noticesRestarts(server);
   if (closes) changed = { ...changed, ...server.withRestarts!(changed) };
   const connection = mayCrash && server.isOrdered ? server.connection : undefined;

@@ -33,7 +33,7 @@ export interface ServerTraits {
   /** Which requests of a client's earlier life can run after its new ones. In a model, only a server whose clients can restart has this field. */
   readonly lateRequests?: LateRequestTraits | undefined;
   /** Changes the role if the server can crash and restart, so that it loses what isn't on its disk. */
-  readonly withCrashes?: ((role: Role) => Partial<Role>) | undefined;
+  readonly withCrashes?: ((role: never) => Partial<Role>) | undefined;
   /** What a crash of the server does to its connections. In a model, only a server that can crash has this field. */
   readonly connection?: ConnectionTraits | undefined;
   /** Whether the timer with this ID ends a lifetime that each request tests, so that no request sees an overdue key. */
@@ -74,7 +74,7 @@ export interface ServerTraits {
    */
   readonly earlier?: Readonly<Partial<Record<ServerVersion, Partial<Role>>>>;
   /** Changes the chart back to the one that all `earlier` versions build on. It keeps the user's changes. */
-  readonly earlierChart?: (chart: Role['chart']) => Role['chart'];
+  readonly earlierChart?: (chart: never) => Role['chart'];
 }
 
 /**

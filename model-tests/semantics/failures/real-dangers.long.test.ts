@@ -64,12 +64,11 @@ function amongPrograms(protocol: Protocol) {
 /** A client that writes in its first life. Its second life reads twice, and must not see the write only the second time. */
 function readingTwice(
   server: Role,
-  writes: object[],
-  read: object,
+  [write, read]: readonly [object, object],
   sees: (one: EventData) => boolean,
   time?: Time,
 ) {
-  const { states, ...chart } = twoLives(writes, [read], () => false);
+  const { states, ...chart } = twoLives([write], [read], () => false);
   const { entry } = states.second;
   const seen = ({ event }: { event: EventData }) => sees(event);
   const isReply = ({ event }: { event: EventData }) => event.type !== 'sessionExpired';
@@ -114,12 +113,12 @@ describe('The request of a dead client', () => {
       { type: 'read', row: 'a' },
       ({ fields }) => fields !== null,
     ],
-  ])('to %s', (name, server, write, read, sees) => {
-    const protocol = readingTwice(server, [write], read, sees);
+  ])('to %s', (...[name, server, write, read, sees]) => {
+    const protocol = readingTwice(server, [write, read], sees);
 
     it('can run after those of its next life', async () => {
       expect(await verdictOn(protocol)).toBe('violated');
-      expect(verdictOfZones(readingTwice(server, [write], read, sees, timed))).toBe('violated');
+      expect(verdictOfZones(readingTwice(server, [write, read], sees, timed))).toBe('violated');
       expect(checkSync(earlier(protocol)).verdict).toBe('holds');
     });
 

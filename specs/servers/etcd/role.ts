@@ -128,7 +128,7 @@ export function etcd(given: EtcdOptions = {}): Role {
     ...(given.ordered === undefined && {
       earlier: { beforeConnections: { chart: server, durable: [] } },
     }),
-    earlierChart: (own) => sortingBy('createRevision', own as typeof server),
+    earlierChart: (own: typeof server) => sortingBy('createRevision', own),
     withRestarts: (own) => ({ chart: withClosedStreams(own.chart, terms) }),
     lateRequests: {
       types: ['txn', 'leaseGrant', 'leaseKeepAlive', 'leaseRevoke'],

@@ -77,7 +77,7 @@ const catchUp = redisAction<RedisCatchUp>((step) => {
 
 const promoteReplica = redisAction((step) => {
   const [promoted, ...replicas] = step.context.replicas ?? [];
-  const disk = step.context.saved && { saved: promoted! };
+  const disk = step.context.saved && promoted && { saved: promoted };
   changeDatasets(step, { px: undefined, ...promoted, replicas, beforePops: [], ...disk });
 });
 

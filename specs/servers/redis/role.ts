@@ -1,5 +1,5 @@
 import { alterChart, role, withEvent } from '#faultline';
-import { asServer, isLate, openConnection, requireShape, shape } from '#faultline/internal';
+import { asServer, isLate, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { LateClosing, LateRequest, Role, ServerChart } from '#faultline/internal';
 import type { AnyStateMachine, EmittedFrom, EventObject } from 'xstate';
@@ -32,6 +32,7 @@ import {
 } from './role-texts.ts';
 import { runRedisScript, type RedisScript } from './scripts.ts';
 import { snapshotStimuli, withSnapshots } from './snapshots.ts';
+import { afterLateClosing, lateWatchesIn, withFailed } from './watches.ts';
 import { server } from '../../redis-lock/spec.ts';
 import type * as lock from '../../redis-lock/spec.ts';
 
@@ -173,7 +174,7 @@ export function redis<const Count extends number | undefined = undefined>(
       chart: alterChart(own.chart, { on: { connectionClosed: { actions: forgetClient } } }),
     }),
     ...(given.persistent === undefined && {
-      withCrashes: (own) => savingRole(own, ttl, failovers),
+      withCrashes: (own: Role<typeof server>) => savingRole(own, ttl, failovers),
     }),
     lateRequests: {
       types: ['command', 'exec', 'eval', 'set', 'compareAndDelete', 'compareAndExpire'],
@@ -200,22 +201,18 @@ export function redis<const Count extends number | undefined = undefined>(
 }
 
 /** The changes to a role that can crash, and that only keeps its last snapshot. */
-function savingRole(own: Role, ttl: number, failovers: number): Partial<Role> {
-  const given = own.chart as typeof server;
-  const saving = withSnapshots(failovers === 0 ? withAgingLock(given, ttl) : given);
+function savingRole(own: Role<typeof server>, ttl: number, failovers: number): Partial<Role> {
+  const saving = withSnapshots(failovers === 0 ? withAgingLock(own.chart, ttl) : own.chart);
   const { chart, durable, stimuliOf, chooseStimuli, failures } = role(
-    alterChart<AnyStateMachine>(saving, { context: contextFor(failovers, true) }),
+    alterChart(saving, { context: contextFor(failovers, true) }),
     {
       durable: ['saved', ...own.durable.filter((key) => !datasetKeys.includes(key))],
-      stimuli: ({ context }) => [
-        ...replicationStimuli(context as RedisContext),
-        ...snapshotStimuli(context as RedisContext),
-      ],
+      stimuli: ({ context }) => [...replicationStimuli(context), ...snapshotStimuli(context)],
       failures: [...(own.failures ?? []), 'save'],
     },
   );
-  const traits = { ...own.server!, sentences: redisCopySentences };
-  return { chart, durable, stimuliOf, chooseStimuli, failures, server: traits };
+  const traits = own.server && { ...own.server, sentences: redisCopySentences };
+  return { chart, durable, stimuliOf, chooseStimuli, failures, ...(traits && { server: traits }) };
 }
 
 const datasetKeys = ['key', 'fence', 'px', 'timer', 'data'];
@@ -298,28 +295,13 @@ type PopTimedOut = { readonly type: 'popTimedOut'; readonly timer: string };
 
 type Closing = Received<EventObject> & LateClosing;
 
-/** The part of a context with these watches of closed connections. */
-function lateWatchesIn(context: RedisContext, all: readonly RedisWatches[]): Partial<RedisContext> {
-  const lateWatches = all.slice(0, all.findLastIndex((one) => Object.keys(one).length > 0) + 1);
-  return lateWatches.length > 0 || context.lateWatches ? { lateWatches } : {};
-}
-
 /** A watch and a blocked pop end with their connection. */
 const forgetClient = redisAction<Closing>(({ context, event, enqueue }) => {
   const { from, lateConnections } = event;
-  const { watches = {}, lateWatches = [], blocked = [] } = context;
+  const { watches = {}, blocked = [] } = context;
   const { [from]: watched, ...others } = watches;
   if (watched !== undefined) enqueue.assign({ watches: others });
-  if (lateConnections !== undefined) {
-    const length = Math.max(lateWatches.length, lateConnections.length);
-    const renumbered = Array.from({ length }, (_, number) => {
-      const { [from]: _replaced, ...rest } = lateWatches[number] ?? {};
-      const old = lateConnections[number] ?? NaN;
-      const kept = old === openConnection ? watched : lateWatches[old]?.[from];
-      return kept === undefined ? rest : { ...rest, [from]: kept };
-    });
-    enqueue.assign(lateWatchesIn(context, renumbered));
-  }
+  if (lateConnections) enqueue.assign(afterLateClosing(context, from, lateConnections));
   const pop = blocked.find((one) => one.from === from);
   if (pop === undefined) return;
   enqueue.assign({ blocked: blocked.filter((other) => other !== pop) });
@@ -386,27 +368,19 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
   return redisAction<DataRequest | KeyExpired | RedisFailover>(({ context, event, enqueue }) => {
     const keys = new Keyspace(context.data ?? {}, (key) => freeExpiryTimer(context, key));
     let { watches = {}, blocked = [] } = context;
-    const lateWatches = [...(context.lateWatches ?? [])];
+    let { lateWatches } = context;
     let expired: Partial<RedisContext> = {};
     const replies: ReturnType<typeof replyTo>[] = [];
     if (event.type === 'keyExpired') {
       keys.deleteByTimer(event.timer);
       expired = copiesAfterExpiry(context, event.timer);
-    } else if (event.type !== 'failover' && isOrdered && isLate(event)) {
-      // A late pop needn't block, because it can also run later.
-      const { lateConnection = 0 } = event as LateRequest;
-      while (lateWatches.length <= lateConnection) lateWatches.push({});
-      resultOf(event, keys, lateWatches[lateConnection]!, scripts);
-      lateWatches[lateConnection] = watchesAfter(event, lateWatches[lateConnection]!);
+    } else if (isOrdered && isLateRequest(event)) {
+      lateWatches = runLate(event, keys, scripts, lateWatches);
     } else if (event.type !== 'failover') {
       if (isOrdered) requireUnblocked(blocked, event.from);
       const value = resultOf(event, keys, watches, scripts);
-      if (value === null && event.type === 'command' && /^B[LR]POP$/.test(nameIn(event))) {
-        const pop = blockedPop(event, blocked);
-        enqueue.assign({ blocked: [...blocked, pop] });
-        const { timer } = pop;
-        if (timer !== undefined)
-          enqueue.raise({ type: 'popTimedOut', timer }, { id: timer, delay: popTimeoutMs(pop) });
+      if (value === null && isBlockingPop(event)) {
+        block({ enqueue }, blockedPop(event, blocked), blocked);
       } else replies.push(replyTo(event, value));
       watches = watchesAfter(event, watches);
     }
@@ -431,12 +405,54 @@ function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: 
       watches: withFailed(watches, isWritten),
       ...lateWatchesIn(
         context,
-        lateWatches.map((one) => withFailed(one, isWritten)),
+        lateWatches?.map((one) => withFailed(one, isWritten)),
       ),
     };
     changeDatasets({ context, enqueue }, changes, restarted);
     for (const reply of replies) enqueue.emit(reply);
   });
+}
+
+/**
+ * Executes a late request, and returns the watches of closed connections after it. A late pop needn't block, because it can
+ * also run later.
+ */
+function runLate(
+  request: DataRequest & LateRequest,
+  keys: Keyspace,
+  scripts: Readonly<Record<string, RedisScript>>,
+  all: readonly RedisWatches[] = [],
+): readonly RedisWatches[] {
+  const { lateConnection = 0 } = request;
+  const watches = all[lateConnection] ?? {};
+  resultOf(request, keys, watches, scripts);
+  return Array.from({ length: Math.max(all.length, lateConnection + 1) }, (_, number) =>
+    number === lateConnection ? watchesAfter(request, watches) : (all[number] ?? {}),
+  );
+}
+
+function isLateRequest(
+  event: DataRequest | RedisFailover,
+): event is DataRequest & { readonly fromEarlierLife: ProcessId } {
+  return isLate(event);
+}
+
+/** Lets a client wait behind the others, until its timeout. */
+function block(
+  { enqueue }: Pick<Parameters<typeof changeDatasets>[0], 'enqueue'>,
+  pop: BlockedPop,
+  blocked: readonly BlockedPop[],
+): void {
+  enqueue.assign({ blocked: [...blocked, pop] });
+  const { timer } = pop;
+  if (timer !== undefined)
+    enqueue.raise({ type: 'popTimedOut', timer }, { id: timer, delay: popTimeoutMs(pop) });
+}
+
+function isBlockingPop(
+  request: DataRequest,
+): request is DataRequest & { readonly type: 'command' } {
+  return request.type === 'command' && /^B[LR]POP$/.test(nameIn(request));
 }
 
 function replyTo({ from: to, call }: Pick<BlockedPop, 'from' | 'call'>, value: RedisValue) {
@@ -473,14 +489,4 @@ function watchesAfter(request: DataRequest, watches: RedisWatches): RedisWatches
   if (nameIn(request) !== 'WATCH' || own === null) return watches;
   const keys = [...(own ?? []), ...request.args.slice(1).map(String)];
   return { ...others, [request.from]: keys.filter((key, at) => keys.indexOf(key) === at) };
-}
-
-/** The watches after some keys have changed. */
-function withFailed(watches: RedisWatches, isChanged: (key: string) => boolean): RedisWatches {
-  return Object.fromEntries(
-    Object.entries(watches).map(([client, keys]): [ProcessId, readonly string[] | null] => [
-      client,
-      keys?.some(isChanged) === false ? keys : null,
-    ]),
-  );
 }

@@ -20,5 +20,5 @@ export function withSnapshots(chart: typeof server): typeof server {
 
 /** A snapshot is possible if it would change the disk. */
 export function snapshotStimuli(context: RedisContext): readonly RedisSave[] {
-  return differs(context, context.saved!) ? [{ type: 'save' }] : [];
+  return context.saved && differs(context, context.saved) ? [{ type: 'save' }] : [];
 }

@@ -219,7 +219,7 @@ export class Original {
     let original: Original | undefined;
     try {
       const meter = { work: 0 };
-      const searching = search(model, limits, { keepGoing: true }, { steps }, meter);
+      const searching = search(model, limits, { keepGoing: true }, { steps, meter });
       const found = yield* withinWork(searching, meter, workMax);
       original = found && new Original(found.ledger, found.outcome, limits);
       return original;
@@ -335,18 +335,13 @@ export class Original {
         (current !== undefined && isOutgrown(current)) || limits.isPauseDue?.() === true,
       ...(workMax !== undefined && { search: 'auto', statesMax: undefined }),
     };
-    const { outcome } = yield* search(
-      model,
-      limits,
-      options,
-      {
-        steps: this.#steps,
-        workMax,
-        isOutgrown,
-        prefersZones: decidedByZones(this.result).some((property) => property in model.properties),
-      },
-      this.#meter,
-    );
+    const { outcome } = yield* search(model, limits, options, {
+      steps: this.#steps,
+      workMax,
+      isOutgrown,
+      prefersZones: decidedByZones(this.result).some((property) => property in model.properties),
+      meter: this.#meter,
+    });
     return { outcome, isOutgrown: hasOutgrown };
   }
 
@@ -533,8 +528,7 @@ function* search(
   model: Model,
   { statesMax, bytesMax, isPauseDue, isShortOfMemory = heapTest() }: SearchLimits,
   own: AsyncCheckOptions,
-  settings: Omit<SchedulerSettings, 'policies'>,
-  meter: WorkMeter,
+  { meter, ...settings }: Omit<SchedulerSettings, 'policies'> & { readonly meter: WorkMeter },
 ): Pausable<{ ledger: CheckLedger; outcome: CheckOutcome }, StatesFound> {
   let states = 0;
   const options: AsyncCheckOptions = {

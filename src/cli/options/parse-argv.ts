@@ -35,13 +35,7 @@ export function parseArgv(
   for (const [at, token] of tokens.entries()) {
     if (isWord(token) && at !== valueAt) args.push(token.value);
     if (token.kind !== 'option') continue;
-    const negated = withoutNo(token.name);
-    const isKnown = (name: string) => switches.has(name) || parameters.includes(name);
-    // Before the spec is loaded, an unknown option with a value can only be meant for a parameter.
-    const isParameter =
-      parameters.includes(camelCase(token.name)) ||
-      (token.value !== undefined && !isKnown(camelCase(negated ?? '')));
-    const off = isParameter ? undefined : negated;
+    const off = turnedOffBy(token, switches, parameters);
     const spelling = letters.get(off ?? token.name) ?? off ?? token.name;
     const name = camelCase(spelling);
     if (off !== undefined) {
@@ -60,6 +54,21 @@ export function parseArgv(
   }
   const options = new Map([...bySpelling].map(([spelling, value]) => [camelCase(spelling), value]));
   return { args, options };
+}
+
+/** The name of the option that `--no-name` turns off. Undefined for any other option. */
+function turnedOffBy(
+  token: { readonly name: string; readonly value: string | undefined },
+  switches: OptionSyntax['switches'],
+  parameters: readonly string[],
+): string | undefined {
+  const negated = withoutNo(token.name);
+  const isKnown = (name: string) => switches.has(name) || parameters.includes(name);
+  // Before the spec is loaded, an unknown option with a value can only be meant for a parameter.
+  const isParameter =
+    parameters.includes(camelCase(token.name)) ||
+    (token.value !== undefined && !isKnown(camelCase(negated ?? '')));
+  return isParameter ? undefined : negated;
 }
 
 /** Whether a token can be an argument or a value. A lone `-` can't, because no command reads a file from stdin. */

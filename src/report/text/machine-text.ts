@@ -161,13 +161,28 @@ function severityLines(
   ]);
 }
 
+/** One line for each reason among the shown findings. */
+function notExploredLines(
+  found: readonly MachineFinding[],
+  shown: readonly MachineFinding[],
+): readonly Line[] {
+  return [...new Set(shown.map(({ detail }) => detail))].map((detail) => {
+    const same = found.filter((one) => one.detail === detail);
+    const steps = same.map(({ names: [event], state }) => `${event} in ${state}`);
+    return {
+      text: `not explored: ${listText(steps, 2)}: ${detail}`,
+      below: `Fix: ${same[0]?.fix}`,
+    };
+  });
+}
+
 /** @param found - All of one kind and severity. */
 function linesOf(
   found: readonly MachineFinding[],
   namedMax: number,
   glyphs: Glyphs,
 ): readonly Line[] {
-  const [{ kind, detail: why }] = found as readonly [MachineFinding];
+  const [{ kind, detail: why, fix }] = found as readonly [MachineFinding];
   const shown = found.slice(0, namedMax);
   const more = moreTexts(found.length - namedMax).map((text) => ({ text }));
   const pathText = ({ path = [] }: MachineFinding) =>
@@ -185,17 +200,7 @@ function linesOf(
     case 'loops':
       return errors();
     case 'notExplored':
-      return [
-        ...[...new Set(shown.map(({ detail }) => detail))].map((detail) => {
-          const same = found.filter((one) => one.detail === detail);
-          const steps = same.map(({ names: [event], state }) => `${event} in ${state}`);
-          return {
-            text: `not explored: ${listText(steps, 2)}: ${detail}`,
-            below: `Fix: ${same[0]?.fix}`,
-          };
-        }),
-        ...more,
-      ];
+      return [...notExploredLines(found, shown), ...more];
     case 'mayThrow':
       return mayThrowLines(found, errors, names);
     case 'stuck':
@@ -237,7 +242,7 @@ function linesOf(
       return [
         {
           text: `the types could not be read, so the payloads are guesses: ${why}`,
-          below: `Fix: ${found[0]!.fix}`,
+          below: `Fix: ${fix}`,
         },
       ];
     case 'ignoredOption':
@@ -267,16 +272,26 @@ function linesOf(
       return [
         { text: `never left, but not final: ${names(found.map(({ state }) => state ?? ''))}` },
       ];
-    case 'grows':
-      return [
-        {
-          text: `still growing where the check stops: ${names(found.map((one) => `${one.names.join()} (up to ${one.detail})`))}`,
-        },
-      ];
+    default:
+      return [adviceLine(kind, found, namedMax)];
+  }
+}
+
+/** The line for findings that only say where to look. */
+function adviceLine(
+  kind: 'grows' | 'hint' | 'ignores',
+  found: readonly MachineFinding[],
+  namedMax: number,
+): Line {
+  switch (kind) {
+    case 'grows': {
+      const values = found.map((one) => `${one.names.join()} (up to ${one.detail})`);
+      return { text: `still growing where the check stops: ${listText(values, namedMax + 3)}` };
+    }
     case 'hint':
-      return [{ text: 'worth a look:', below: hintTexts(found) }];
+      return { text: 'worth a look:', below: hintTexts(found) };
     case 'ignores':
-      return [{ text: `ignored events: ${listText(found.map(ignoredText), namedMax, '; ')}` }];
+      return { text: `ignored events: ${listText(found.map(ignoredText), namedMax, '; ')}` };
   }
 }
 

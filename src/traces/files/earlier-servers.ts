@@ -88,7 +88,7 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
     };
     const changed = {
       ...own,
-      chart: server.earlierChart?.(role.chart) ?? role.chart,
+      chart: server.earlierChart?.(role.chart as never) ?? role.chart,
       ...(isAtMost('beforeCrashes') && earlier.beforeCrashes),
       ...earlier[rules],
       server: traits,

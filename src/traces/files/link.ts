@@ -96,8 +96,6 @@ export function linkIn(hash: string): Link | undefined {
   if (spec === undefined || spec === '') return undefined;
   const values = valuesIn(query);
   const [initial, ...choices] = numbersIn(values.get('t'));
-  // Without a stage, the lesson starts at its first one.
-  const lesson = /^([^.]+)(?:\.(\d{1,3}))?$/.exec(values.get('n') ?? '');
   return {
     settings: {
       spec,
@@ -114,9 +112,15 @@ export function linkIn(hash: string): Link | undefined {
     selected: countIn(values.get('s')) ?? choices.length,
     cycleStart: countIn(values.get('c')),
     check: values.get('k'),
-    lesson: lesson === null ? undefined : { id: lesson[1] ?? '', stage: Number(lesson[2] ?? 0) },
+    lesson: lessonIn(values.get('n')),
     ...(values.has('v') && { panes: values.get('v')?.split(',') }),
   };
+}
+
+/** Without a stage, the lesson starts at its first one. */
+function lessonIn(text = ''): Link['lesson'] {
+  const [, id, stage = 0] = /^([^.]+)(?:\.(\d{1,3}))?$/.exec(text) ?? [];
+  return id === undefined ? undefined : { id, stage: Number(stage) };
 }
 
 function wallsIn(text = ''): readonly (readonly string[])[] {
