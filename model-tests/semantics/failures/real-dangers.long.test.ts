@@ -215,7 +215,7 @@ describe('The request of a dead client', () => {
         properties: ({ invariant }) => ({
           served: invariant('no client waits beside a value', (view) => {
             const { blocked = [], data = {} } = view.process('server').context as never;
-            return (blocked as []).length === 0 || !('q' in (data as object));
+            return (blocked as []).length === 0 || !('q' in data);
           }),
         }),
       }),

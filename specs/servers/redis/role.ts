@@ -203,16 +203,18 @@ export function redis<const Count extends number | undefined = undefined>(
 /** The changes to a role that can crash, and that only keeps its last snapshot. */
 function savingRole(own: Role<typeof server>, ttl: number, failovers: number): Partial<Role> {
   const saving = withSnapshots(failovers === 0 ? withAgingLock(own.chart, ttl) : own.chart);
-  const { chart, durable, stimuliOf, chooseStimuli, failures } = role(
-    alterChart(saving, { context: contextFor(failovers, true) }),
-    {
-      durable: ['saved', ...own.durable.filter((key) => !datasetKeys.includes(key))],
-      stimuli: ({ context }) => [...replicationStimuli(context), ...snapshotStimuli(context)],
-      failures: [...(own.failures ?? []), 'save'],
-    },
-  );
+  const starting = alterChart(saving, { context: contextFor(failovers, true) });
+  const { chart, durable, stimuliOf, chooseStimuli, failures } = role<AnyStateMachine>(starting, {
+    durable: ['saved', ...own.durable.filter((key) => !datasetKeys.includes(key))],
+    stimuli: ({ context }) => stimuliOfCopies({ key: null, fence: 0, ...context }),
+    failures: [...(own.failures ?? []), 'save'],
+  });
   const traits = own.server && { ...own.server, sentences: redisCopySentences };
   return { chart, durable, stimuliOf, chooseStimuli, failures, ...(traits && { server: traits }) };
+}
+
+function stimuliOfCopies(context: RedisContext) {
+  return [...replicationStimuli(context), ...snapshotStimuli(context)];
 }
 
 const datasetKeys = ['key', 'fence', 'px', 'timer', 'data'];

@@ -135,7 +135,7 @@ export class Spelling {
 
 /** Whether a name is a typing mistake for another. Another first letter makes another word: `get` and `set`, `nack` and `ack`. */
 export function isMisspelling(name: string, meant: string): boolean {
-  return isOtherStyle(name, meant) || (name[0] === meant[0] && isSlip(name, meant));
+  return isOtherStyle(name, meant) || (name.startsWith(meant.charAt(0)) && isSlip(name, meant));
 }
 
 /** Whether each word of a key occurs in the code or the data of some declarations, such as charts. */

@@ -163,7 +163,7 @@ function partsOf(data: unknown): Iterable<unknown> {
   if (!isMachine(data)) return isPlainObject(data) ? Object.values(data) : [];
   const given = monitorRules.get(data.config);
   if (given === undefined) return [data.config, data.implementations];
-  return [data.config.context, given.rules, given.kind === 'history' && given.object];
+  return [data.config.context as unknown, given.rules, given.kind === 'history' && given.object];
 }
 
 function shapeOf(keys: Shape['keys'], type: unknown, kind: 'context' | undefined): Shape {
