@@ -436,3 +436,47 @@ describe('A synchronous call', () => {
     },
   );
 });
+
+describe('A right test passes', () => {
+  it('if a fake chains the promise of a killed listener', () =>
+    expectEveryInterleaving(
+      async ({ run, wrap }) => {
+        const listeners: (() => Promise<void>)[] = [];
+        const bus = wrap({
+          subscribe: (listener: () => Promise<void>) => void listeners.push(listener),
+          async ping() {},
+          publish: async () => Promise.all(listeners.map((one) => one().then(() => 'heard'))),
+        });
+        const listening = run('listener', async () => {
+          bus.subscribe(async () => {});
+          await bus.ping();
+        });
+        await Promise.all([listening, run('publisher', () => bus.publish())]);
+        expect(listeners.length).toBeLessThanOrEqual(1);
+      },
+      { kills: 1 },
+    ));
+
+  it('if it changes a wrapped list of clients', () =>
+    expectEveryInterleaving(async ({ run, wrap }) => {
+      const client = () => ({ async query() {} });
+      const fake = { idle: [client()], groups: [{ own: client() }], async ping() {} };
+      const pool = wrap(fake);
+      await run('a', async () => {
+        await pool.idle.shift()!.query();
+        pool.groups.push({ own: client() });
+      });
+      expect([fake.idle.length, fake.groups.length]).toEqual([0, 2]);
+    }));
+
+  it('if it measures the time since a mark', () =>
+    expectEveryInterleaving(({ run }) =>
+      run('a', async () => {
+        await sleep(60_000);
+        performance.mark('start');
+        await sleep(5000);
+        for (const from of ['start', { start: 'start' }])
+          expect(performance.measure('took', from).duration).toBeGreaterThanOrEqual(4999);
+      }),
+    ));
+});

@@ -214,6 +214,12 @@ export function wrapSources(): () => void {
       (program, given, real) => real(...markedAt(program.readUptime(), given)),
       (_, real, given) => real(...markedAt(nodePerformance.now(), given)),
     ],
+    [
+      Object.getPrototypeOf(nodePerformance) as object,
+      'measure',
+      (program, given, real) => real(...measuredUntil(program.readUptime(), given)),
+      (_, real, given) => real(...measuredUntil(nodePerformance.now(), given)),
+    ],
     ...listFormatOverrides(),
     [Math, 'random', (program) => program.random.fraction()],
     [webCrypto, 'getRandomValues', fillRandomly],
@@ -237,6 +243,15 @@ export function wrapSources(): () => void {
 /** The arguments of `performance.mark`, with a default for its time. */
 function markedAt(startTime: number, [name, options]: unknown[]): unknown[] {
   return [name, { startTime, ...(options as object | undefined) }];
+}
+
+/** The arguments of `performance.measure`, with a default for its end. */
+function measuredUntil(end: number, given: unknown[]): unknown[] {
+  const [name, from, endMark] = given;
+  const options: { start?: unknown; end?: unknown; duration?: unknown } =
+    typeof from === 'object' ? { ...from } : { start: from };
+  const hasEnd = (endMark ?? options.end ?? options.duration) !== undefined;
+  return hasEnd ? given : [name, { ...options, end }];
 }
 
 /** Without a date, `Intl.DateTimeFormat` formats the current time. */

@@ -106,7 +106,7 @@ function framesOf(countMax: number, areAsync: boolean): readonly Caller[] {
 }
 
 /** The file that defines a function. Undefined for a built-in or bound one. Cost: about 50 ms, to list all scripts. */
-export function fileOf(code: object): string | undefined {
+export function definingFileOf(code: object): string | undefined {
   const urls = new Map<string, string>();
   let url: string | undefined;
   const session = new (process.getBuiltinModule('node:inspector').Session)();

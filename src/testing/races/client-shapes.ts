@@ -35,12 +35,12 @@ const dataTags = new Set(
 /** Whether a value has methods that could be steps. */
 export function isClient(value: unknown): value is object {
   if (typeof value === 'function') return !isClass(value);
-  if (!isRecord(value)) return false;
+  if (!hasUserFields(value)) return false;
   return hasMethods(value) || (isPlain(value) && hasNestedMethods(value));
 }
 
 /** Whether a value is an object with fields of the user's: no function, no list, and no built-in data. */
-export function isRecord(value: unknown): value is object {
+export function hasUserFields(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false;
   if (Array.isArray(value) || ArrayBuffer.isView(value) || types.isNativeError(value)) return false;
   return !dataTags.has(Object.prototype.toString.call(value));
@@ -64,7 +64,7 @@ export function hasPart(value: unknown, isWanted: (part: object) => boolean): bo
 
 function partsOf(value: object): Iterable<unknown> {
   if (Array.isArray(value) || types.isMap(value) || types.isSet(value)) return value.values();
-  if (!isRecord(value)) return [];
+  if (!hasUserFields(value)) return [];
   return Object.keys(value).map(
     (key): unknown => Object.getOwnPropertyDescriptor(value, key)?.value,
   );
@@ -73,7 +73,7 @@ function partsOf(value: object): Iterable<unknown> {
 /** Whether a value is a client beyond doubt. Data may have methods too, as a decimal number has, but none that is `async`. */
 export function hasAsyncMethods(value: object): boolean {
   return (
-    isRecord(value) &&
+    hasUserFields(value) &&
     methodsOf(value).some((name) => types.isAsyncFunction(Reflect.get(value, name)))
   );
 }

@@ -1,5 +1,5 @@
 import { Socket } from 'node:net';
-import { fileOf, isLibrary } from './call-sites.ts';
+import { definingFileOf, isLibrary } from './call-sites.ts';
 import { codeOf } from './client-shapes.ts';
 import { socketSide } from './node-internals.ts';
 import { currentFormat } from './schedule-format.ts';
@@ -47,7 +47,7 @@ function isUsersOwn(client: object): boolean {
   if (!currentFormat().locatesDrivers || kindOf(client) === client) return false;
   const { constructor } = client;
   return !libraryClasses.getOrInsertComputed(codeOf(constructor), () => {
-    const file = fileOf(constructor);
+    const file = definingFileOf(constructor);
     return file === undefined || isLibrary(file);
   });
 }

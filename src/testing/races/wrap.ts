@@ -6,7 +6,7 @@ import {
   isClass,
   isClient,
   isSpy,
-  isRecord,
+  hasUserFields,
   hasAsyncMethods,
   hasMethods,
   hasPart,
@@ -90,7 +90,7 @@ export class ClientWrapper {
     this.hasOneConnection ||= hasProperties(client) && 'execProtocolRaw' in client;
     const path = this.#nextRoot();
     // A container may hand out its clients through getters, which no search calls.
-    if (isRecord(client) && currentFormat().wrapsIndirectCalls)
+    if (hasUserFields(client) && currentFormat().wrapsIndirectCalls)
       return this.#proxy(client, path) as Client;
     return this.#wrapped(client, path, isClient) as Client;
   }
@@ -153,14 +153,29 @@ export class ClientWrapper {
       currentFormat().wrapsIndirectCalls &&
       hasPart(value, (part) => !originals.has(part) && isInner(part));
     if (Array.isArray(value)) {
-      return holdsClient || value.some((item) => isClient(item))
-        ? value.map((item, index) => this.#wrapped(item, `${path}.${index}`, isInner))
-        : value;
+      const isData = !holdsClient && !value.some((item) => isClient(item));
+      return isData ? value : this.#list(value, path, isInner);
     }
     if (!holdsClient) return value;
-    if (isRecord(value)) return this.#proxy(value, path);
+    if (hasUserFields(value)) return this.#proxy(value, path);
     currentHost()?.note(wrappedData);
     return value;
+  }
+
+  /** A list whose items come wrapped. Changes reach the list itself. */
+  #list(list: unknown[], path: string, isInner: (part: object) => boolean): unknown[] {
+    if (originals.has(list)) return list;
+    // A proxy may not replace what a frozen list holds.
+    const proxy = new Proxy(Object.isFrozen(list) ? [...list] : list, {
+      get: (target, key) => {
+        const value: unknown = Reflect.get(target, key);
+        const isItem = typeof key === 'string' && Object.hasOwn(target, key);
+        return isItem ? this.#wrapped(value, `${path}.${key}`, isInner) : value;
+      },
+      set: (_, key, value) => Reflect.set(list, key, original(value)),
+    });
+    originals.set(proxy, list);
+    return proxy;
   }
 
   #isTransparent(client: object): boolean {
@@ -322,7 +337,7 @@ export class ClientWrapper {
     const value = run.apply(self, given);
     noteIfOutside(name, value);
     // A transaction of knex has begun before it is awaited, and may not hold its socket yet.
-    const isRequest = task?.host.format.locatesDrivers && isRecord(value) && 'then' in value;
+    const isRequest = task?.host.format.locatesDrivers && hasUserFields(value) && 'then' in value;
     if (isRequest) this.#socketClients.add(value);
     const isOfTest = task === undefined && currentContext() === undefined;
     if (!isOfTest || !types.isPromise(value) || isLazy(value))
@@ -463,7 +478,8 @@ export class ClientWrapper {
     const inTask: AnyFunction = (...args) => {
       if (task.state === 'killed' && !task.host.format.closesFakes) {
         // The task's own call waits for its callback. An event of another task just has one listener less.
-        return ownTask() === task ? untilKilled(task, Promise.resolve()) : undefined;
+        if (ownTask() === task) return untilKilled(task, Promise.resolve());
+        return types.isAsyncFunction(arg) ? Promise.resolve() : undefined;
       }
       const given = () =>
         args.map((one, index) => this.#wrapped(one, `${paceKey(arg as AnyFunction, [])}.${index}`));
