@@ -145,3 +145,33 @@ describe('A property of programs', () => {
     expect(await reportOnCheck(anyLeader)).toContain('no violation found');
   });
 });
+
+describe('A right property of programs', () => {
+  const phases = { first: 'read', rare: 'ready' };
+  const node = program(() => {
+    const state: Record<string, unknown> = { phase: phases.first, holder: 'nobody' };
+    let count = 0;
+    const go = () => {
+      state.lease = { until: 3 };
+      state.holder = { owner: 'a' };
+      if ((count += 1) > 1000) state.phase = phases.rare;
+    };
+    return { stimuli: { go }, state: () => ({ ...state }) };
+  });
+
+  it.each<[string, (state: Loose) => boolean]>([
+    ['an optional key of a copy', (state) => Number({ ...state }.lease?.until ?? 3) === 3],
+    ['a member of a text or a record', ({ holder }) => ((holder!.owner as unknown) ?? 'a') === 'a'],
+    ['a text from a constant', ({ phase }) => (phase as unknown) !== 'ready'],
+    ['a computed text', ({ phase }) => JSON.stringify(phase).toUpperCase().slice(1, -1) === 'READ'],
+  ])('may use %s', async (_, holds) => {
+    const protocol = defineProtocol({
+      id: 'phases',
+      roles: () => ({ node }),
+      properties: ({ invariant }) => ({
+        safe: invariant('it is fine', (view) => holds(stateOf(view, 'node'))),
+      }),
+    });
+    expect(await reportOn(protocol)).toContain('no violation found');
+  });
+});

@@ -13,6 +13,7 @@ import {
   parseFunction,
   stringIn,
   type ParsedFunction,
+  type SyntaxNode,
 } from '../functions/function-source.ts';
 import { helpersOf } from '../functions/called-functions.ts';
 import { runFunctionsIn } from '../functions/outer-variables.ts';
@@ -256,8 +257,19 @@ function keysWrittenBy({ nodes }: ParsedFunction): readonly (string | undefined)
   });
 }
 
+/** The texts that a function compares with data. A computed text, as of `toUpperCase()`, needn't occur in the data. */
 function textsComparedBy(parsed: ParsedFunction): readonly string[] {
-  return parsed.nodes.flatMap((node) => (isCompared(parsed, node) ? (stringIn(node) ?? []) : []));
+  const isComputed = (node: SyntaxNode): boolean =>
+    node.type === 'ChainExpression'
+      ? isComputed(node.expression)
+      : ['CallExpression', 'TemplateLiteral', 'BinaryExpression'].includes(node.type);
+  return parsed.nodes.flatMap((node) => {
+    const parent = parsed.parentOf(node);
+    if (parent?.type !== 'BinaryExpression' || !isCompared(parsed, node)) return [];
+    return isComputed(parent.left === node ? parent.right : parent.left)
+      ? []
+      : (stringIn(node) ?? []);
+  });
 }
 
 /** Whether some functions use a text for more than comparisons, or as a key. Then it may be a result of their own. */

@@ -120,7 +120,8 @@ function shapesOf(model: Model, owner: string): readonly Shape[] {
       const charts = processes.map((one) => (one.role === (role ?? one.role) ? one.chart : []));
       const own = monitors.filter(({ id }) => id === owner).map((one) => [one.chart, one.input]);
       const choices = processes.map(({ chooseStimuli }) => chooseStimuli);
-      roots.push(given, charts, own, choices, Object.values(parameters));
+      const programs = processes.map(({ program }) => (role === undefined ? program : []));
+      roots.push(given, charts, programs, own, choices, Object.values(parameters));
     };
     add(model);
     callAgain(() => roots.push(...chartsEver(model.protocol, role)));
