@@ -214,7 +214,7 @@ describe('docs of one named machine', () => {
   const top = `${imports}writeFileSync('orders.json', '[]');\nexecSync('touch by-shell');\n`;
   const project = scratchProject({
     ...data,
-    'src/lamp.ts': `${top}// Not made with defineProtocol.\nexport const lamp = ${chart('lamp')};`,
+    'src/lamp.ts': `${top}const how = 'defineProtocol';// Not defineProtocol.\nexport const lamp = ${chart('lamp')};`,
     'src/lock.ts': `${top}/** See defineProtocol. */\nexport const lock = ${chart('lock')};`,
   });
   const before = project.contents();

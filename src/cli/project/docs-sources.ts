@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { tokenizer, tokTypes } from 'acorn';
 import { FaultlineError } from '../../base/errors.ts';
 import type { MachineNotes } from '../../protocol/machine.ts';
 import { decodeText } from '../../report/decode-text.ts';
@@ -118,7 +119,16 @@ export function isOneProtocol([name = '', ...others]: readonly string[]): boolea
   return others.length === 0 && !isFolderOrGlob(name, bundledNames()) && mayBeProtocol(name);
 }
 
-const comment = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?\*\/)/g;
+/** Whether code has the name `defineProtocol` outside its comments and texts. In doubt it hasn't, and so runs guarded. */
+function namesDefineProtocol(code: string): boolean {
+  try {
+    for (const { type, start, end } of tokenizer(code, { ecmaVersion: 'latest' }))
+      if (type === tokTypes.name && code.slice(start, end) === 'defineProtocol') return true;
+  } catch {
+    // A decorator, for example, is no token of JavaScript.
+  }
+  return false;
+}
 
 function mayBeProtocol(name: string): boolean {
   const { path } = splitSpec(name);
@@ -126,6 +136,6 @@ function mayBeProtocol(name: string): boolean {
   return (
     !existsSync(path) ||
     bundledNames().includes(name) ||
-    /\bdefineProtocol\b/.test(decodeText(readFileSync(path)).replaceAll(comment, ''))
+    namesDefineProtocol(decodeText(readFileSync(path)))
   );
 }
