@@ -256,8 +256,7 @@ describe('a command', () => {
     it.each(Object.entries(reporting))('prints its results so far: %s', async (line, text) => {
       const { code, stdout, stderr } = await interrupt(line, signal);
       expect(stdout + stderr).toContain(text);
-      // A run has no goal that it could miss, so it reports on the steps so far: see no-false-pass/cases.md.
-      expect(line.startsWith('run') ? [0, 3] : [130]).toContain(code);
+      expect(code).toBe(130);
     });
   });
 

@@ -1,5 +1,5 @@
 import { alterChart, type ProcessId, type Received } from '#faultline';
-import { isLate } from '#faultline/internal';
+import { runsLate } from '#faultline/internal';
 import {
   assign,
   enqueueActions,
@@ -64,7 +64,7 @@ function isDetached({ detached = {} }: WithDetached, client: ProcessId, session:
 
 function usesDetached({ context, event }: Step): boolean {
   const { from, session } = event;
-  return session !== undefined && !isLate(event) && isDetached(context, from, session);
+  return session !== undefined && !runsLate(event) && isDetached(context, from, session);
 }
 
 const detach = assign(({ context, event: { from } }: Step) => ({

@@ -14,6 +14,6 @@ export { alterChart } from '../protocol/chart-change.ts';
 export { broadcast, reply, send, withEvent, sharedEffect } from '../protocol/send.ts';
 export { lesson, reaches, violates } from '../traces/lessons/lesson.ts';
 export { asServer } from '../protocol/server.ts';
-export { isLate, openConnection } from '../protocol/late-requests.ts';
+export { runsLate, openConnection } from '../protocol/late-requests.ts';
 export { requireShape, shape } from '../protocol/shape.ts';
 export { assignmentOf, eventsEmittedBy } from '../engine/xstate.ts';

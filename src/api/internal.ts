@@ -72,7 +72,7 @@ export type { Fixed } from '../protocol/records.ts';
 export type { Role } from '../protocol/role.ts';
 export { asServer, type ServerChart } from '../protocol/server.ts';
 export {
-  isLate,
+  runsLate,
   openConnection,
   type LateClosing,
   type LateRequest,

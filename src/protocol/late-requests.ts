@@ -28,7 +28,7 @@ export function isMarkedBy(message: object, sender: ProcessId | undefined): bool
 }
 
 /** Whether a request to a ready-made server comes from a connection that has closed. */
-export function isLate(request: object): boolean {
+export function runsLate(request: object): boolean {
   return 'fromEarlierLife' in request;
 }
 
@@ -67,16 +67,16 @@ export function overtaking(
   at: number,
 ): readonly Requeued[] | undefined {
   const isClosing = ({ type }: TypedEvent) => type === connectionClosed.type;
-  if (at === 0 || isClosing(queue[0]!) || isClosing(queue[at]!) || isLate(queue[at]!))
+  if (at === 0 || isClosing(queue[0]!) || isClosing(queue[at]!) || runsLate(queue[at]!))
     return undefined;
   const ahead = queue.slice(0, at);
   const closedAt = ahead.findLastIndex(isClosing);
   const late = [...ahead.keys()].filter((index) => types.includes(ahead[index]!.type));
-  if (late.length === 0 || !ahead.slice(closedAt + 1).every(isLate)) return undefined;
+  if (late.length === 0 || !ahead.slice(closedAt + 1).every(runsLate)) return undefined;
   const behind = [...queue.keys()].slice(at + 1).map((index) => ({ at: index }));
   if (closedAt < 0) return [{ at }, ...late.map((index) => ({ at: index })), ...behind];
   const connectionOf = (index: number) =>
-    isLate(ahead[index]!)
+    runsLate(ahead[index]!)
       ? ((ahead[index] as LateRequest).lateConnection ?? 0)
       : openConnection - ahead.slice(0, index).filter(isClosing).length;
   const lateConnections = [...new Set(late.map(connectionOf))];

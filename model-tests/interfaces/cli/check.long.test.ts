@@ -66,7 +66,7 @@ Now break it:
        left=0         │
      sends ping       │
  2 !      ├── ping ──►│
-          │      sends pong
+          │ sends pong (2 times)
       [waiting]    [ready]
 
 Still in flight: pong returner → server (2 times)

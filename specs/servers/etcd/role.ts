@@ -1,5 +1,5 @@
 import { alterChart, reply, role, withEvent } from '#faultline';
-import { asServer, isLate, requireShape, shape } from '#faultline/internal';
+import { asServer, runsLate, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import {
@@ -424,7 +424,7 @@ function withLeaseTerms(chart: typeof server, options: LeaseOptions): typeof ser
         const terms = {
           ttl: chosen ?? ttl,
           ...(keepAlive && { keptBy: from }),
-          ...(keepAlive && options.ordered && isLate(request) && { isAbandoned: true }),
+          ...(keepAlive && options.ordered && runsLate(request) && { isAbandoned: true }),
         };
         enqueue.assign({ store: withLease(context.store, lease, isPlain ? undefined : terms) });
         enqueue.emit({ type: 'granted', lease });

@@ -1,5 +1,5 @@
 import { alterChart, role, withEvent } from '#faultline';
-import { asServer, isLate, requireShape, shape } from '#faultline/internal';
+import { asServer, runsLate, requireShape, shape } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { LateClosing, LateRequest, Role, ServerChart } from '#faultline/internal';
 import type { AnyStateMachine, EmittedFrom, EventObject } from 'xstate';
@@ -436,7 +436,7 @@ function runLate(
 function isLateRequest(
   event: DataRequest | RedisFailover,
 ): event is DataRequest & { readonly fromEarlierLife: ProcessId } {
-  return isLate(event);
+  return runsLate(event);
 }
 
 /** Lets a client wait behind the others, until its timeout. */

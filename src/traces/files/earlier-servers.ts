@@ -23,7 +23,7 @@ const versions: readonly ServerVersion[] = [
 const currentStamp = versions.length + 1;
 
 /** The version of the rules that a trace or a link of a model records. Undefined without servers and sessions. */
-export function stampOf({ processes }: Model): number | undefined {
+export function rulesStampOf({ processes }: Model): number | undefined {
   const affected = processes.find(followsServerRules);
   // `faultline run` and logs have no connections, which is no version.
   if (affected === undefined || (affected.revivesSessions && !affected.rules)) return undefined;

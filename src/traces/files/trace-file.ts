@@ -17,7 +17,7 @@ import {
   type TraceProperty,
 } from '../simulation/explain-trace.ts';
 import { startInputs, type ChosenInput } from '../simulation/start-inputs.ts';
-import { stampOf } from './earlier-servers.ts';
+import { rulesStampOf } from './earlier-servers.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
 
@@ -119,7 +119,7 @@ export function traceFileOf(
     ...(abstract !== undefined && { abstract }),
   };
   const inputs = startInputs(trace);
-  const serverRules = stampOf(model);
+  const serverRules = rulesStampOf(model);
   const exact = withoutLostValues(data);
   const isOld = exact === data && !steps.some(({ action }) => isAnswer(action));
   return {

@@ -24,7 +24,12 @@ import type { Trace } from '../../engine/verdict/trace.ts';
 import { checkDigits } from './check-digits.ts';
 import { withEarlierClockErrors } from './earlier-drift.ts';
 import { withChangedRoles } from '../../protocol/server-crashes.ts';
-import { stampOf, withEarlierServers, withoutOrder, withStampedRules } from './earlier-servers.ts';
+import {
+  rulesStampOf,
+  withEarlierServers,
+  withoutOrder,
+  withStampedRules,
+} from './earlier-servers.ts';
 import {
   legacySettings,
   linkLengthMax,
@@ -51,7 +56,7 @@ function linkWith(
 ): Link {
   const { model } = tipOf(run);
   const { tick } = runTimingOf(model);
-  const serverRules = stampOf(model);
+  const serverRules = rulesStampOf(model);
   return {
     settings,
     initial,
