@@ -475,8 +475,11 @@ describe('A right test passes', () => {
         await sleep(60_000);
         performance.mark('start');
         await sleep(5000);
-        for (const from of ['start', { start: 'start' }])
-          expect(performance.measure('took', from).duration).toBeGreaterThanOrEqual(4999);
+        const measures = [
+          performance.measure('took', 'start'),
+          performance.measure('took', { start: 'start' }),
+        ];
+        for (const { duration } of measures) expect(duration).toBeGreaterThanOrEqual(4999);
       }),
     ));
 });

@@ -25,7 +25,7 @@ const products = new Map([['p1', { fee: 1 }]]);
 /** The verdict on a machine that computes a fee from a payment, after an event with a generated text if `isSecond`. */
 function verdictOf(fields: Fields, feeOf: Case[2], isSecond = false): string {
   const machine = createMachine({
-    context: { fee: 0, name: '' },
+    context: (): { fee: unknown; name: string } => ({ fee: 0, name: '' }),
     initial: isSecond ? 'new' : 'open',
     states: {
       new: {
