@@ -38,6 +38,8 @@ const fixtures = '\\.fixture\\.ts$';
 const ownFiles = '^(src|specs|model-tests|\\.ci|\\.scripts|\\.config)/';
 const testPackages = 'node_modules/(vitest|fast-check|@fast-check|@xstate/test|xstate-oldest)/';
 const xstate = 'node_modules/xstate/';
+// The user's files get this module in place of XState. Nothing of ours imports it.
+const standsInForXState = '^src/cli/load/watched-xstate';
 // A pure function without a host: errors name the nearest of several names.
 const nearest = 'node_modules/fastest-levenshtein/';
 // `packagesOfFew` says which files may import it.
@@ -69,7 +71,11 @@ const ofLayers = rows.flatMap(({ name, path, imports, packages }) => {
       from,
       to: { path: ownFiles, pathNot: [path, ...imports] },
     },
-    ...excluded[packages].map((to) => ({ name: `packages of ${name}: ${packages}`, from, to })),
+    ...excluded[packages].map((to) => ({
+      name: `packages of ${name}: ${packages}`,
+      from: { ...from, pathNot: [from.pathNot, standsInForXState].flat() },
+      to,
+    })),
   ];
 });
 

@@ -89,16 +89,19 @@ export function auditKnownSteps(
 }
 
 /** A result that doesn't pass if its property depends on a name that can never exist. */
-export function unlessImpossible<Result extends Pick<PropertyResult, 'name' | 'verdict' | 'trace' | 'scope'>>(
-  result: Result,
-  doubts: readonly Doubt[],
-): Result {
+export function unlessImpossible<
+  Result extends Pick<PropertyResult, 'name' | 'verdict' | 'trace' | 'scope'>,
+>(result: Result, doubts: readonly Doubt[]): Result {
   const isAffected = doubts.some(
     (one) => one.kind === 'impossible name' && (one.property ?? result.name) === result.name,
   );
   if (!isAffected || result.trace !== undefined) return result;
   const { scope: _, ...unscoped } = result;
-  return { ...unscoped, verdict: 'unknown', why: 'it depends on a name that never exists' } as never;
+  return {
+    ...unscoped,
+    verdict: 'unknown',
+    why: 'it depends on a name that never exists',
+  } as never;
 }
 
 /** Whether a doubt keeps a verdict from passing. */
@@ -107,7 +110,9 @@ export function isImpossibleName({ kind }: Doubt): boolean {
 }
 
 function withinBound(doubt: AuditDoubt): AuditDoubt {
-  return doubt.kind === 'equal objects' || doubt.kind === 'impossible name' || (doubt.extent ?? 'all') !== 'all'
+  return doubt.kind === 'equal objects' ||
+    doubt.kind === 'impossible name' ||
+    (doubt.extent ?? 'all') !== 'all'
     ? doubt
     : { ...doubt, extent: 'bound' };
 }

@@ -100,7 +100,9 @@ const isError = (says = '') => says.startsWith('[FL') && !isUnknown(says);
 export async function expectDoubtOfCommand(project: Project, { says }: WrittenSpec) {
   const isRejected = isError(says);
   const command = await project.run('check', 'spec.mjs');
-  expect(command.code, command.stdout + command.stderr).toBe(isRejected ? 2 : isUnknown(says) ? 3 : 0);
+  expect(command.code, command.stdout + command.stderr).toBe(
+    isRejected ? 2 : isUnknown(says) ? 3 : 0,
+  );
   const told = flat(isRejected ? command.stderr : command.stdout);
   if (says === undefined) expect(told).toMatch(/Holds in all \d+ states \([\d.]+ s\)\.$/);
   else expect(told).toContain(says);
