@@ -88,8 +88,9 @@ function verdictAndOffer(
   // The states that a check has left unvisited could still show an error in a chart, or that the search has merged
   // states that differ.
   if (isCutShort(outcome.ending)) return { verdict: 'unknown' };
-  // A witness decides its property, but says nothing about errors in the charts.
-  const hasOnlyRuns = outcome.isBounded && properties.every(({ trace }) => trace !== undefined);
+  // A witness decides its property, but says nothing about errors in the runs that a bound has cut off.
+  const isCut = outcome.isBounded && (outcome.aging === undefined || outcome.bound !== undefined);
+  const hasOnlyRuns = isCut && properties.every(({ trace }) => trace !== undefined);
   if (verdict === 'unknown' || (verdict === 'holds' && !hasOnlyRuns)) return { verdict };
   const own = properties.flatMap(({ verdict, scope }) =>
     verdict === 'holds in bounds' ? scope! : [],

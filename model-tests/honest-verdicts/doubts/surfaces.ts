@@ -100,9 +100,7 @@ const isError = (says = '') => says.startsWith('[FL') && !isUnknown(says);
 export async function expectDoubtOfCommand(project: Project, { says }: WrittenSpec) {
   const isRejected = isError(says);
   const command = await project.run('check', 'spec.mjs');
-  expect(command.code, command.stdout + command.stderr).toBe(
-    isRejected ? 2 : isUnknown(says) ? 3 : 0,
-  );
+  expect(command.code, command.stdout + command.stderr).toBe(isRejected || isUnknown(says) ? 2 : 0);
   const told = flat(isRejected ? command.stderr : command.stdout);
   if (says === undefined) expect(told).toMatch(/Holds in all \d+ states \([\d.]+ s\)\.$/);
   else expect(told).toContain(says);
@@ -133,7 +131,7 @@ export async function expectSameDoubts(spec: WrittenSpec, isSeenInLab: boolean) 
   }
   if (isUnknown(says)) {
     const { protocol: id } = JSON.parse(json.stdout) as CheckJson;
-    expect([json.code, walk.code]).toEqual([3, needsAllStates ? 0 : 3]);
+    expect([json.code, walk.code]).toEqual([2, needsAllStates ? 0 : 2]);
     expect(project.read(`pages/${id}.md`)).toContain('FL310');
     if (!isSeenInLab) return;
     const { checked, headline } = await checkInLab(project);

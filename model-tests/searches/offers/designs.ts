@@ -36,6 +36,14 @@ export const logWithGoal = design(
   properties: ({ reachable }) => ({ two: reachable('two entries', (view) => view.process('writer').context.log.length === 2) }),`,
 );
 
+/** A witness decides the only property. No bound cuts a run off, but no proof covers every wait. */
+export const cacheWithGoal = design(
+  `const cache = createMachine({ context: () => ({ at: Date.now() }), initial: 'fresh', states: {
+    fresh: { on: { get: { guard: ({ context }) => (Date.now() - context.at) / 2000 > 0.9, target: 'stale' } } }, stale: {} } });`,
+  `roles: () => ({ cache: role(cache, { stimuli: ['get'] }) }), time: { timeouts: 'timed', tick: 1000 },
+  properties: ({ reachable }) => ({ stale: reachable('it gets stale', (view) => view.process('cache').matches('stale')) }),`,
+);
+
 /** The chart throws on a date that no sample tries. */
 export const leapDay = design(
   `const job = createMachine({ on: { run: { guard: () => new Date().getUTCMonth() === 1 && new Date().getUTCDate() === 29,

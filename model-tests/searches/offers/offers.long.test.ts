@@ -71,6 +71,11 @@ describe('A bound that Faultline has chosen', () => {
     expect((await check(design(), ...acceptWith!)).code).toBe(0);
   });
 
+  it('is not needed if all goals are reached, and only waits are sampled', async () => {
+    const { code, text } = await check(designs.cacheWithGoal());
+    expect([code, text]).toEqual([0, expect.stringContaining('every goal is reached')]);
+  });
+
   it('is explained in a few lines, with what only longer runs reach', async () => {
     const { code, stdout, text } = await check(designs.lockout());
     expect(code).toBe(3);

@@ -127,10 +127,14 @@ function whatIsWrong(value: unknown): string {
 }
 
 /** The exit code for the result of a check or of random walks. */
-export function exitCodeOf(result: Pick<CheckResult, 'ending' | 'verdict' | 'isTimeUp'>): ExitCode {
-  const { ending, verdict, isTimeUp } = result;
+export function exitCodeOf(
+  result: Pick<CheckResult, 'ending' | 'verdict' | 'isTimeUp' | 'audited'>,
+): ExitCode {
+  const { ending, verdict, isTimeUp, audited = [] } = result;
   if (ending === 'interrupted' && !isTimeUp) return exitCodes.interrupted;
   if (verdict === 'violated') return exitCodes.violated;
+  // No longer search can help: the spec has a mistake.
+  if (audited.some(({ kind }) => kind === 'impossible name')) return exitCodes.refused;
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }
 

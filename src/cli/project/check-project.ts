@@ -165,10 +165,12 @@ export async function checkApart(
     ['check', spec, '--option:json', ...argv],
     options,
   );
-  const isDecided =
-    code === exitCodes.holds || code === exitCodes.violated || code === exitCodes.unknown;
-  if (isDecided && stdout.startsWith('{'))
-    return { spec, code, check: JSON.parse(stdout) as CheckJson };
+  const { holds, violated, unknown, refused } = exitCodes;
+  if ([holds, violated, unknown, refused].some((one) => one === code) && stdout.startsWith('{')) {
+    const check = JSON.parse(stdout) as CheckJson | { readonly error: unknown };
+    // A spec with an impossible name is refused, but has a result.
+    if ('verdict' in check) return { spec, code, check };
+  }
   if (options.signal?.aborted === true && code !== exitCodes.refused) {
     const isWhole = code === exitCodes.interrupted && stdout.startsWith('{');
     const found = isWhole
