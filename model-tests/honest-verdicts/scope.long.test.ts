@@ -318,7 +318,7 @@ describe('What exists only in whole ticks is no violation', () => {
       'offered',
     ],
     ['an unreached goal', finishingAt(isNarrow, goal), 'holds'],
-    ['an unreached goal without zones', finishingAt(within(byRatio), goal), 'offered'],
+    ['an unreached goal without zones', finishingAt(within(byRatio), goal), 'holds'],
     ['no property', finishingAt(isNarrow, { properties: {} }), 'holds'],
   ])('%s', (_, protocol, verdict) => {
     expect(verdictOrOffer(checkSync(protocol, command))).toBe(verdict);
