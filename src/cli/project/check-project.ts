@@ -165,8 +165,7 @@ export async function checkApart(
     ['check', spec, '--option:json', ...argv],
     options,
   );
-  const { holds, violated, unknown, refused } = exitCodes;
-  if ([holds, violated, unknown, refused].some((one) => one === code) && stdout.startsWith('{')) {
+  if (code !== null && code <= exitCodes.unknown && stdout.startsWith('{')) {
     const check = JSON.parse(stdout) as CheckJson | { readonly error: unknown };
     // A spec with an impossible name is refused, but has a result.
     if ('verdict' in check) return { spec, code, check };
