@@ -276,7 +276,6 @@ const spend = () => {}, isSpent = () => take().value > 1e6;`,
   'has imported a source of random values': job(
     "import { randomInt } from 'node:crypto'; const spend = () => {}, isSpent = () => randomInt(1e9) === 0;",
     '[FL206]',
-    { librarySays: 'Only `faultline check` can see whether the steps change randomInt.' },
   ),
   'reads constants, beside a counter that it never uses': job(
     `let made = 0; const limits = new Map([['failures', 50]]);

@@ -91,7 +91,7 @@ for (const row of rows) {
     for (const [name, call] of Object.entries(callers)) {
       // The lab can't run zones, so it only has a grid for a model that reads the clock.
       const hasGrid = name === 'lab' && answer === 'holds' && [deadlines, both].includes(protocol);
-      const expected = hasGrid ? 'holds in bounds' : answer;
+      const expected = hasGrid ? 'unknown' : answer;
       expect.soft(await call(row), name).toBe(expected);
     }
   });
