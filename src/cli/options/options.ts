@@ -133,7 +133,7 @@ export function exitCodeOf(
   const { ending, verdict, isTimeUp, audited = [] } = result;
   if (ending === 'interrupted' && !isTimeUp) return exitCodes.interrupted;
   if (verdict === 'violated') return exitCodes.violated;
-  // No longer search can help: the spec has a mistake.
+  // This is a mistake in the spec, so searching further can't help.
   if (audited.some(({ kind }) => kind === 'impossible name')) return exitCodes.refused;
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }

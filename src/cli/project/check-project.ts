@@ -241,7 +241,9 @@ function resultText(check: CheckJson): string {
   const scope = { ...(grid && { grid }), ...(budgets && { budgets }) };
   const moments = (grid ?? budgets) ? `, ${scopeText({ ...check, model: check }, scope)}` : '';
   const size = check.bound ? runsText(check.bound) : counted(distinctStates, 'state');
-  return `${verdict}${names}${moments}${covered}, ${size}${doubts}${leftOutText(check)}`;
+  const leftOut = leftOutText(check);
+  const told = leftOut === '' ? doubts : doubts.replace(/\.$/, '');
+  return `${verdict}${names}${moments}${covered}, ${size}${told}${leftOut}`;
 }
 
 /** The faults that a check didn't try, and the bound that it offers. */
