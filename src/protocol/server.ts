@@ -26,6 +26,11 @@ export interface ServerTraits {
    */
   readonly streams?: readonly (readonly string[])[];
   /**
+   * Whether a request or a reply can arrive before an earlier one of its stream, as concurrent calls can. By default, it
+   * can't.
+   */
+  readonly overtakes?: ((later: never, earlier: never) => boolean) | undefined;
+  /**
    * Changes the role if processes can restart: its chart then handles `connectionClosed`. Without this, a restarted
    * client continues its earlier connection.
    */
@@ -236,6 +241,27 @@ export function shareQueue(model: Wiring, one: Envelope, other: Envelope): boole
   if (one.from !== other.from || one.to !== other.to) return false;
   const index = queueIndex(model, one);
   return index !== undefined && index === queueIndex(model, other);
+}
+
+/** Whether a message from one process to another may arrive before an earlier one of its queue. */
+export function hasConcurrentCalls(model: Wiring, ends: Ends): boolean {
+  return overtakingRule(model, ends) !== undefined;
+}
+
+/** Whether a message can arrive before all messages that are ahead of it in its queue. */
+export function overtakesAll(model: Wiring, later: Envelope, ahead: readonly Envelope[]): boolean {
+  const overtakes = overtakingRule(model, later);
+  return ahead.every(
+    (earlier) =>
+      later.type !== connectionClosed.type &&
+      earlier.type !== connectionClosed.type &&
+      overtakes?.(later as never, earlier as never) === true,
+  );
+}
+
+function overtakingRule(model: Wiring, { from, to }: Ends): ServerTraits['overtakes'] {
+  const server = serverTraits(model, to) ?? serverTraits(model, from);
+  return server?.isOrdered === true ? server.overtakes : undefined;
 }
 
 /**

@@ -2,8 +2,6 @@
 import {
   checkSync,
   defineProtocol,
-  modelOf,
-  program,
   replayTrace,
   role,
   send,
@@ -15,51 +13,21 @@ import { etcd, reads, unguarded } from 'faultline/specs/etcd';
 import { redis } from 'faultline/specs/redis';
 import { table } from 'faultline/specs/table';
 import { ensemble } from 'faultline/specs/zookeeper';
-import { expectNoViolation } from 'faultline/testing';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import type { EventData, Role } from '#faultline/internal';
-import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import {
   earlierServerNotes,
   withServerVersion,
 } from '../../../src/traces/files/earlier-servers.ts';
 import { linkIn } from '../../../src/traces/files/link.ts';
 import { linkTextTo, traceOfLink } from '../../../src/traces/files/trace-link.ts';
-import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
-import { withDiagrams } from '../../searches/symbolic/comparison.ts';
+import { amongPrograms, verdictOfZones, verdictOn } from './every-interpreter.ts';
 import { restartOf, twoLives, twoRequests, withClient } from './restarting-clients.ts';
 
 const command = (...args: (string | number)[]) => ({ type: 'command', args });
 const timed = { timeouts: 'timed', tick: 1000, delayMax: 1 } as const;
 const earlier = (protocol: Protocol) => withServerVersion(protocol, 'beforeLateRequests');
-
-/** The verdict of the plain search. The reference interpreter and decision diagrams must have the same states. */
-async function verdictOn(protocol: Protocol) {
-  const result = checkSync(protocol, { search: 'breadth-first', keepGoing: true });
-  expect(naiveSearch(protocol, Infinity)).toMatchObject({
-    distinct: result.distinctStates,
-    generated: result.generatedStates,
-  });
-  const symbolic = await withDiagrams(protocol, { keepGoing: true });
-  expect(symbolic.distinctStates).toBe(result.distinctStates);
-  return result.properties[0]!.verdict;
-}
-
-function verdictOfZones(protocol: Protocol) {
-  const run = new ZoneRun(modelOf(protocol), ['exact']);
-  while (run.advance(Infinity));
-  if (run.traces.size > 0) return 'violated';
-  return run.proved.size > 0 ? 'holds' : 'unknown';
-}
-
-function amongPrograms(protocol: Protocol) {
-  const rolesFor: Protocol['rolesFor'] = (given) => ({
-    ...protocol.rolesFor(given),
-    idle: program(() => ({})),
-  });
-  return expectNoViolation({ ...protocol, rolesFor }, { seed: 1, runs: 2000, stepsMax: 60 });
-}
 
 /** A client that writes in its first life. Its second life reads twice, and must not see the write only the second time. */
 function readingTwice(

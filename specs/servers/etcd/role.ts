@@ -25,6 +25,7 @@ import {
   type LeaseTerms,
   type Store,
 } from './store.ts';
+import { leaseEvents, overtakes, watchEvents } from './streams.ts';
 
 export type * from './messages.ts';
 export { guarded, putsOrReads, putsUnlessThere, reads, unguarded } from './requests.ts';
@@ -46,7 +47,10 @@ export interface EtcdOptions {
   readonly heartbeatMs?: number;
   /** How many compactions there are; 0 by default. */
   readonly compactions?: number;
-  /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
+  /**
+   * If true, a client's requests keep their order. If false, messages travel over the protocol's network. By default,
+   * concurrent calls can overtake each other, as in gRPC.
+   */
   readonly ordered?: boolean;
   /** Whether a client's library sends a request again if a crash has lost its reply; true by default, as in `etcd3`. */
   readonly resends?: boolean;
@@ -126,6 +130,7 @@ export function etcd(given: EtcdOptions = {}): Role {
   return asServer(declared, {
     isOrdered: ordered,
     ...(given.ordered === undefined && {
+      overtakes,
       earlier: { beforeConnections: { chart: server, durable: [] } },
     }),
     earlierChart: (own: typeof server) => sortingBy('createRevision', own),
@@ -142,8 +147,7 @@ export function etcd(given: EtcdOptions = {}): Role {
       watchEvents,
       expiryEvents: ['leaseExpired'],
     },
-    // These are gRPC streams of their own, so a reply can overtake an earlier watch event or the news of an expiry.
-    streams: [watchEvents, ['leaseKeptAlive', 'leaseExpired']],
+    streams: [watchEvents, leaseEvents],
     history: { path: ['store', 'history'], readForgotten },
     requests: etcdRequests,
     messageText: etcdMessageText,
@@ -169,8 +173,6 @@ export function etcd(given: EtcdOptions = {}): Role {
     },
   });
 }
-
-const watchEvents = ['watchResponse', 'watchCanceled', 'watchProgress'];
 
 const setExpiries = 'set "expiries" to the number of leases that may expire';
 

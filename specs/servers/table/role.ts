@@ -48,7 +48,10 @@ export type {
 export interface TableOptions<Name extends string = string> {
   /** Its columns. With this list, each row has all of them, and naming any other is an error. `id` can always be named. */
   readonly columns?: readonly Name[];
-  /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
+  /**
+   * If true, each client has one connection, which keeps its order. If false, messages travel over the protocol's
+   * network. By default, a client has a pool, so its concurrent statements and their replies can overtake each other.
+   */
   readonly ordered?: boolean;
   /** Whether a client's library sends a request again if a crash has lost its reply; false by default, as in `pg`. */
   readonly resends?: boolean;
@@ -97,6 +100,8 @@ export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
   };
   return asServer(role(chartFor(nulls, input.rows), { input, durable: ['rows'], anyOrder }), {
     isOrdered: ordered,
+    // A pool runs each statement on any free connection.
+    ...(options.ordered === undefined && { overtakes: () => true }),
     ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
     withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
     lateRequests: { types: ['insert', 'update', 'delete'], events: [] },

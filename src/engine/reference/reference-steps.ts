@@ -21,7 +21,9 @@ import { canonical, isSameData, jsonData } from '../../protocol/plain-data.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
 import {
   isConnection,
+  hasConcurrentCalls,
   networkBetween,
+  overtakesAll,
   queueIndex,
   requireRequest,
   serverTraits,
@@ -816,7 +818,7 @@ function received(
   const queued = queuedMessageOf(model, state, action);
   const process = awake(state, to);
   if (queued === undefined || process === undefined || isCut(state, from, to)) return undefined;
-  if (order === 'fifo' && queueFor(model, state, queued)[0] !== queued) return undefined;
+  if (order === 'fifo' && !canArriveNext(model, state, queued)) return undefined;
   if (isOverdue(model, process)) return undefined;
   // Check the budget first: a step costs far more, and most models have no duplicates.
   const used = kind === 'duplicate' ? duplicated(model, state, to) : state;
@@ -836,6 +838,16 @@ function received(
   }
   const letters = state.letters.filter((other) => other !== queued);
   return handled({ ...state, letters });
+}
+
+/** Whether a message is the head of its queue, or a concurrent call that can overtake all messages ahead of it. */
+function canArriveNext(model: Model, state: ReferenceState, queued: ReferenceMessage): boolean {
+  const queue = queueFor(model, state, queued);
+  if (queue[0] === queued) return true;
+  if (!hasConcurrentCalls(model, queued)) return false;
+  const envelopeOf = ({ message, from, to }: ReferenceMessage) => ({ ...message, from, to });
+  const ahead = queue.slice(0, queue.indexOf(queued));
+  return overtakesAll(model, envelopeOf(queued), ahead.map(envelopeOf));
 }
 
 /** The forms in which a message can arrive: one for each order of its `anyOrder` list, with the original first. */

@@ -429,7 +429,7 @@ const queueAfter: Readonly<
   reorder: (channel, queue, at) => channel.overtaken(queue, at),
 };
 
-/** Finds the moves of a fifo channel: delivery of its head, loss, duplication and reordering. */
+/** Finds the moves of a fifo channel: delivery, loss, duplication and reordering. */
 export class ChannelMoves {
   readonly #steps: ProcessSteps;
   /** The cached effects of each fault, by the number of its action. */
@@ -439,7 +439,7 @@ export class ChannelMoves {
     this.#steps = steps;
   }
 
-  /** The moves that deliver the head of a channel when the receiver's slot has this value. */
+  /** The moves that deliver an item of a channel when the receiver's slot has this value. */
   delivery(item: number, value: number, channel: ChannelSlot): readonly Move[] {
     const { stateSlots, actions } = this.#steps;
     const { to, from } = channel;
@@ -449,7 +449,7 @@ export class ChannelMoves {
     if (now.clock.isOverdue === true) return [];
     const message = stateSlots.messageTable.messageOf(item);
     const action = actions.message('deliver', message);
-    const before = [stateSlots.pop(channel)];
+    const before = [stateSlots.take(channel, item)];
     const step = { index: to, local, inbox, action, before };
     if (!isClosingItem(stateSlots, item)) return this.#steps.deliveries(step, message);
     const outcome = this.#steps.receive(to, local, message);

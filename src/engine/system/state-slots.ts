@@ -16,7 +16,14 @@ import type { Model } from '../../protocol/model.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { withSender } from '../../protocol/send.ts';
-import { queueCount, queueIndex, requireRequest } from '../../protocol/server.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import {
+  hasConcurrentCalls,
+  overtakesAll,
+  queueCount,
+  queueIndex,
+  requireRequest,
+} from '../../protocol/server.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import type { SentMessage } from '../statechart/local-state.ts';
 import { stepperOf, type RecheckOptions, type Stepper } from '../statechart/chart-stepper.ts';
@@ -144,6 +151,8 @@ export interface Query {
 
 /** A fifo channel from one process to another, and its slot. */
 export interface ChannelSlot {
+  /** Whether a message may arrive before those that are ahead of it. */
+  readonly isConcurrent: boolean;
   readonly slot: number;
   readonly from: number;
   readonly to: number;
@@ -194,14 +203,14 @@ export class StateSlots {
   /** Tries steps and properties at other times. Undefined unless the model asks for that. */
   readonly probes: AgeProbes | undefined;
   /** Creates the run of moves that delivers an item to a process slot value. `Moves` sets it. */
-  deliveryRun: (item: number, pair: number, slot: ChannelSlot) => number = () => -1;
+  deliveryRun: (items: readonly number[], pair: number, slot: ChannelSlot) => number = () => -1;
 
   readonly #pairs: readonly PairValues[];
   readonly #sendsOf = new Map<LocalStep['emissions'], readonly Effect[]>();
   /** Effects by slot and description. */
   readonly #effects = new Map<string, Effect>();
   readonly #orders: (readonly number[])[] = [];
-  readonly #deliveries = new Map<number, number>();
+  readonly #deliveries = new Map<number | string, number>();
 
   /**
    * @param merging - Decides which states and messages are merged. Default: only those that
@@ -479,13 +488,34 @@ export class StateSlots {
     };
   }
 
-  /** The effect that removes the head of a channel. */
-  pop({ slot, channel }: ChannelSlot): Effect {
-    return this.effect('pop', slot, (queue) => this.queueValue(slot, channel.pop(queue)));
+  /** The items of a channel that can arrive next: its head, and the concurrent calls that can overtake it. */
+  offeredBy({ channel, isConcurrent }: ChannelSlot, value: number): readonly number[] {
+    const items = channel.items(value);
+    if (!isConcurrent || items.length < 2) return items.slice(0, 1);
+    const { model, messageTable } = this;
+    const ahead = new Set<Envelope>();
+    return items.filter((item) => {
+      const message = messageTable.envelope(messageTable.messageOf(item));
+      // Of equal messages, the oldest arrives first.
+      if (ahead.has(message)) return false;
+      const isOffered = overtakesAll(model, message, [...ahead]);
+      ahead.add(message);
+      return isOffered;
+    });
+  }
+
+  /** The effect that removes one of the items that a channel offers. */
+  take({ slot, channel, isConcurrent }: ChannelSlot, item: number): Effect {
+    if (!isConcurrent)
+      return this.effect('pop', slot, (queue) => this.queueValue(slot, channel.pop(queue)));
+    return this.effect(`take ${item}`, slot, (queue) => {
+      const at = channel.items(queue).indexOf(item);
+      return at < 0 ? disabled : this.queueValue(slot, channel.without(queue, at));
+    });
   }
 
   /**
-   * Makes room for a value of a channel, registers the operator that delivers its head, and returns
+   * Makes room for a value of a channel, registers the operator that delivers its next message, and returns
    * the value.
    */
   queueValue(slot: number, value: number): number {
@@ -493,10 +523,11 @@ export class StateSlots {
     tables.require(slot, value);
     if (tables.heads[tables.slotBase[slot]! + value] !== unknown) return value;
     const owner = this.channels.find((channel) => channel.slot === slot) as ChannelSlot;
-    const [head] = owner.channel.items(value);
-    const operator = getOrMake(this.#deliveries, head ?? -1 - owner.to, () =>
+    const items = this.offeredBy(owner, value);
+    const key = items.length > 1 ? items.join() : (items[0] ?? -1 - owner.to);
+    const operator = getOrMake(this.#deliveries, key, () =>
       tables.addOperator(owner.to, (pair) =>
-        head === undefined ? disabled : this.deliveryRun(head, pair, owner),
+        items.length === 0 ? disabled : this.deliveryRun(items, pair, owner),
       ),
     );
     tables.heads[(tables.slotBase[slot] as number) + value] = operator;
@@ -523,11 +554,14 @@ export class StateSlots {
       (channel) => channel.from === from && channel.to === to && channel.stream === stream,
     );
     if (known !== undefined) return known;
+    const { processes } = this.model;
+    const ends = { from: processes[from]!.id, to: processes[to]!.id };
     const added = {
       slot: this.tables.addSlot(true),
       from,
       to,
       stream,
+      isConcurrent: hasConcurrentCalls(this.model, ends),
       channel: new Channel(this.messageTable, this.inboxes.sizes),
     };
     this.channels.push(added);

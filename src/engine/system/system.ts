@@ -489,8 +489,8 @@ export class Moves {
     );
     this.#pairs = new PairMoves(steps);
     this.#channel = new ChannelMoves(steps);
-    stateSlots.deliveryRun = (item, pair, channel) => {
-      const moves = this.#channel.delivery(item, pair, channel);
+    stateSlots.deliveryRun = (items, pair, channel) => {
+      const moves = items.flatMap((item) => this.#channel.delivery(item, pair, channel));
       return moves.length === 0 ? disabled : this.#add(channel.to, pair, moves, false);
     };
   }

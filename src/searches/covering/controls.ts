@@ -133,14 +133,14 @@ export class Controls {
       for (const move of own) moves.push(move);
     }
     for (const channel of this.system.stateSlots.channels) {
-      const [head] = channel.channel.items(slots[channel.slot] ?? 0);
-      if (head === undefined) continue;
-      const { to } = channel;
-      const find = () =>
-        this.#channel
-          .delivery(head, slots[to]!, channel)
-          .map((move) => this.#divided(to, slots[to]!, move));
-      moves.push(...getOrMake(this.#receivedAt(to, slots[to]!), head, find));
+      const { slot, to } = channel;
+      for (const item of this.system.stateSlots.offeredBy(channel, slots[slot] ?? 0)) {
+        const find = () =>
+          this.#channel
+            .delivery(item, slots[to]!, channel)
+            .map((move) => this.#divided(to, slots[to]!, move));
+        moves.push(...getOrMake(this.#receivedAt(to, slots[to]!), item, find));
+      }
     }
     return moves;
   }

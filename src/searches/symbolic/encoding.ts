@@ -188,7 +188,9 @@ export class Encoding {
    */
   offered({ kind, slot }: Variable, value: number): readonly number[] {
     const { slots } = this;
-    return kind === 'queue' ? slots.itemsAt(slot, value).slice(0, 1) : slots.inboxes.offered(value);
+    if (kind !== 'queue') return slots.inboxes.offered(value);
+    const channel = slots.channels.find((one) => one.slot === slot)!;
+    return slots.offeredBy(channel, value).toSorted((left, right) => left - right);
   }
 
   /**
@@ -267,7 +269,7 @@ export class Encoding {
         channel,
         (value) => {
           if (!this.offered(channel, value).includes(item)) return -1;
-          // A fifo channel stays unchanged here, because the delivery has a separate effect that removes the first
+          // A fifo channel stays unchanged here, because the delivery has a separate effect that removes the
           // message.
           if (channel.kind === 'queue') return value;
           const rest = inboxes.remove(value, item);

@@ -16,7 +16,9 @@ import {
 import {
   closesConnection,
   connectionClosed,
+  hasConcurrentCalls,
   hasConnections,
+  overtakesAll,
   queueIndex,
   requireRequest,
   serversOf,
@@ -142,10 +144,7 @@ export class LiveNetwork {
     const traits = receiver.declaration.server?.lateRequests;
     if (traits === undefined || life === 1 || !this.mayFail(message)) return undefined;
     const queue = this.inFlight.filter(({ channel }) => channel === message.channel);
-    const events = queue.map(({ packet }) => ({
-      ...packetEvent(packet),
-      type: findMessageType(packet.body) ?? packet.type,
-    }));
+    const events = queue.map(eventOf);
     return overtaking(traits, from, events, queue.indexOf(message))?.map(({ at, fields }) => {
       const { packet } = queue[at]!;
       return { ...queue[at]!, packet: { ...packet, body: { ...events[at], ...fields } } };
@@ -252,7 +251,9 @@ export class LiveNetwork {
   listDeliverable(): readonly LiveMessage[] {
     /** For each channel, a bit for each queue whose head has been seen. A notice is in all queues. */
     const seen: number[] = [];
-    return this.inFlight.filter(({ from, receiver, packet: { kind }, channel, queue }) => {
+    return this.inFlight.filter((message) => {
+      const { from, receiver, channel, queue } = message;
+      const { kind } = message.packet;
       if (receiver.instance === undefined || receiver.isPaused || isOverdue(receiver)) return false;
       // An asynchronous start may need a reply, so other messages don't hold that up.
       const isStarting = receiver.output.context === undefined;
@@ -261,10 +262,22 @@ export class LiveNetwork {
         const before = seen[channel] ?? 0;
         const own = kind === 'notice' ? -1 : 1 << queue;
         seen[channel] = before | own;
-        if ((before & own) !== 0) return false;
+        if ((before & own) !== 0 && !this.#isConcurrentCall(message)) return false;
       }
       return kind === 'notice' || !(this.#areCut[channel] ??= this.isCut(from, receiver.id));
     });
+  }
+
+  /** Whether a message can arrive before all that are ahead of it in its queue. */
+  #isConcurrentCall(message: LiveMessage): boolean {
+    const { from, process: to, channel, queue } = message;
+    // With the order `connections`, the program opens one connection itself.
+    if (this.#ends !== undefined || !hasConcurrentCalls(this.#model, { from, to })) return false;
+    const envelopeOf = (one: LiveMessage) => ({ ...eventOf(one), from, to });
+    const ahead = this.inFlight
+      .slice(0, this.inFlight.indexOf(message))
+      .filter((other) => other.channel === channel && other.queue === queue);
+    return overtakesAll(this.#model, envelopeOf(message), ahead.map(envelopeOf));
   }
 
   /** Whether the partition blocks messages from one process to another. */
@@ -381,4 +394,9 @@ function isOverdue({ declaration, output, clockMs }: LiveProcess): boolean {
   return (
     output.chart?.timers.some(({ name, dueMs }) => dueMs < clockMs && isLifetime(name)) === true
   );
+}
+
+/** A message as the chart of a ready-made server reads it. */
+function eventOf({ packet }: LiveMessage) {
+  return { ...packetEvent(packet), type: findMessageType(packet.body) ?? packet.type };
 }

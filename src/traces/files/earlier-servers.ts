@@ -76,6 +76,7 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
     const { earlier = {}, connection } = server;
     const traits: ServerTraits = {
       ...server,
+      overtakes: undefined,
       connection: connection && { ...connection, repeatsRequests: true },
       // Messages and watches survived a crash of the server, and a request could see an overdue key.
       ...(isAtMost('beforeCrashes') && { connection: undefined, expiresOnRequest: undefined }),
