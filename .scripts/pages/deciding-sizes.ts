@@ -6,7 +6,6 @@ import { sizesCatching } from '../../src/docgen/catching-sizes.ts';
 import { codes, joined, plain } from '../../src/docgen/markdown.ts';
 import { verdictsIn } from '../../src/docgen/recorded.ts';
 import { propertiesTable } from '../../src/docgen/sections.ts';
-import { groupedBy } from '../../src/base/maps.ts';
 import { showsWitness } from '../../src/protocol/property-scopes.ts';
 import { doubtText } from '../../src/report/text/doubts.ts';
 import { counted } from '../../src/report/text-layout.ts';
@@ -38,7 +37,7 @@ function verdictCell(protocol: Protocol, name: string): string {
         largestOf(holding.filter(({ catches }) => catches)),
         outcomes.find(({ verdict }) => verdict === 'violated'),
       ];
-  const byText = groupedBy(
+  const byText = Map.groupBy(
     outcomes.filter((one) => shown.includes(one)),
     outcomeText,
   );

@@ -1,7 +1,6 @@
 /** Writes the fields of TypeScript types as Markdown lists, with their docstrings. */
 import { relative } from 'node:path';
 import ts from 'typescript';
-import { groupedBy } from '../../src/base/maps.ts';
 import { repositoryRoot } from '../../model-tests/support/read-tree.ts';
 import { fieldsOf } from './public-types.ts';
 
@@ -82,7 +81,7 @@ export class FieldLists {
   #recordParts(title: string, type: ts.Type): readonly string[] {
     const fields = this.#fields(type);
     const ownerOf = (field: ts.Symbol) => this.#owners.get(field.declarations?.[0] as ts.Node);
-    const groups = groupedBy(fields, (field) => ownerOf(field) ?? title);
+    const groups = Map.groupBy(fields, (field) => ownerOf(field) ?? title);
     const own = groups.get(title) ?? [];
     groups.delete(title);
     this.#fieldNames.set(title, own.map(nameOfField));

@@ -90,7 +90,7 @@ export function wordsOf(command: string): readonly string[] {
 export function isShownBy(text: string, output: string): boolean {
   const lines = withoutTimes(text).split('\n').slice(0, -1);
   const patterns = lines.map((line) =>
-    line === leftOut ? '(?:.*\\n)+?' : `${line.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}\\n`,
+    line === leftOut ? '(?:.*\\n)+?' : `${RegExp.escape(line)}\\n`,
   );
   return new RegExp(`^${patterns.join('')}$`).test(withoutTimes(output));
 }

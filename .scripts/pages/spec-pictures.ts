@@ -1,4 +1,3 @@
-import { getOrMake } from '../../src/base/maps.ts';
 import { automataLegend, chosenSteps } from '../../src/docgen/automata.ts';
 import {
   automataOf,
@@ -91,7 +90,7 @@ function hasPictures(readme: string): boolean {
 const automataByName = new Map<string, readonly Automaton[]>();
 
 function automataIn(protocol: Protocol, name: string): readonly Automaton[] {
-  return getOrMake(automataByName, name, () => {
+  return automataByName.getOrInsertComputed(name, () => {
     const explored = chosenSteps(protocol, name.split(' ').slice(2));
     if (explored.isExplored !== true) throw new Error(`The search for "${name}" doesn't end.`);
     return automataOf(explored);

@@ -1,6 +1,5 @@
 import type { Protocol } from '#faultline';
 import { code, codes, folded, joined, table } from '../../src/docgen/markdown.ts';
-import { groupedBy } from '../../src/base/maps.ts';
 import { excusingFaults, mostOf } from '../../src/protocol/premises.ts';
 import { linkTextTo } from '../../src/traces/files/trace-link.ts';
 import {
@@ -36,7 +35,7 @@ export async function survivalSection(protocol: Protocol): Promise<string> {
     const { faults = [] } = rows.get(key) ?? {};
     rows.set(key, { faults: [...faults, fault], cells });
     if (faults.length > 0) continue;
-    for (const [link, some] of groupedBy(violations, (one) => one.link)) {
+    for (const [link, some] of Map.groupBy(violations, (one) => one.link)) {
       const replay = code(`npx faultline replay '${link}'`);
       runs.push([title, codes(some.map(({ property }) => property)), replay]);
     }

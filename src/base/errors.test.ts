@@ -36,7 +36,7 @@ describe('unreachable', () => {
 describe('the table of error codes', () => {
   it('is in order, with a sentence for each', () => {
     const codes = Object.keys(errorCodes);
-    expect(codes).toEqual([...codes].sort());
+    expect(codes).toEqual(codes.toSorted());
     for (const [code, sentence] of Object.entries(errorCodes)) {
       expect(code).toMatch(/^FL[1-79]\d\d$/);
       expect(sentence).toMatch(/^[A-Z].*[.]$/);

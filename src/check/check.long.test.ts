@@ -204,7 +204,7 @@ describe('check', () => {
     expect(pauses).toBe(seen.length);
     for (const key of ['distinct', 'generated', 'depth', 'bytes'] as const) {
       const values = seen.map((progress) => progress[key]);
-      expect(values).toEqual([...values].sort((left, right) => left - right));
+      expect(values).toEqual(values.toSorted((left, right) => left - right));
     }
     expect(seen.at(-1)?.distinct).toBeLessThanOrEqual(distinct);
   });

@@ -113,7 +113,7 @@ export function availableMemory(read = readIfPossible): number {
 }
 
 /**
- * The memory limits of the process's cgroup and of its ancestors. Node 20 itself only reads the limit of the process's
+ * The memory limits of the process's cgroup and of its ancestors. Node itself only reads the limit of the process's
  * own cgroup.
  *
  * A container may have its own cgroup mounted as the root. Then the longer paths don't exist.

@@ -148,8 +148,8 @@ interface DatedFile {
 /** Puts files that continue each other in order: by the time of their events, or by their names. */
 function inOrder(files: readonly DatedFile[]): readonly string[] {
   const hasTimes = files.every(({ time }) => time !== undefined);
-  return [...files]
-    .sort((one, other) =>
+  return files
+    .toSorted((one, other) =>
       hasTimes ? one.time! - other.time! : compareNames(basename(one.file), basename(other.file)),
     )
     .map(({ file }) => file);

@@ -185,7 +185,7 @@ export interface Interruption {
  * A listener on a blocked main thread never runs, and would keep even a second Ctrl-C from exiting the process.
  * Therefore a worker waits for SIGINT, which `node:vm` allows in any thread.
  *
- * Cost: 20 ms of processor time in the first call of `listen` (Node 20, 2 cores).
+ * Cost: 20 ms of processor time in the first call of `listen` (2 cores).
  */
 function interruption(): Interruption {
   const state = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));

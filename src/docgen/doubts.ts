@@ -1,6 +1,5 @@
 import type { Doubt } from '../check/doubts.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
-import { groupedBy } from '../base/maps.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 import { doubtText, type WordedDoubt } from '../report/text/doubts.ts';
 import { offeredVerdictText, optionsText } from '../report/text/offer-text.ts';
@@ -81,7 +80,7 @@ export function doubtTexts(
   const found = sizes.flatMap(({ size, doubts = [] }) =>
     doubts.filter(isWanted).map(({ text }) => ({ text, size: size ?? 'defaults' })),
   );
-  return [...groupedBy(found, ({ text }) => text)].map(([text, some]) =>
+  return [...Map.groupBy(found, ({ text }) => text)].map(([text, some]) =>
     some.length === sizes.length
       ? plain(text)
       : `In ${codes(some.map(({ size }) => size))}: ${plain(text)}`,

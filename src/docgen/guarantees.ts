@@ -1,5 +1,4 @@
 /** Decides what the checks of a study say about each property: a guarantee, a violation, or why there is neither. */
-import { groupedBy } from '../base/maps.ts';
 import { coreOf, optionsIn, type Core } from '../protocol/groups.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
@@ -185,7 +184,7 @@ function testingModels(name: string, condition: Condition, evidence: Evidence): 
 
 /** Whether a model has all processes of another one, and several of a role of which the other has one. */
 function addsRivals(larger: Model, model: Model): boolean {
-  const counts = [...groupedBy(model.processes, ({ role }) => role)].map(([role, own]) => ({
+  const counts = [...Map.groupBy(model.processes, ({ role }) => role)].map(([role, own]) => ({
     own: own.length,
     other: larger.processes.filter((one) => one.role === role).length,
   }));

@@ -1,5 +1,4 @@
 /** What the page of a protocol says about its properties: the guarantees, the failures, and the models that were checked. */
-import { groupedBy } from '../base/maps.ts';
 import { allFaultKinds } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import { mostOf } from '../protocol/premises.ts';
@@ -110,7 +109,7 @@ function scopeOf({ name, model, result }: Guarantee): string {
 }
 
 function modelTexts(guarantees: readonly Guarantee[]): string {
-  return joined(...[...groupedBy(guarantees, ({ model }) => model).values()].map(modelText));
+  return joined(...[...Map.groupBy(guarantees, ({ model }) => model).values()].map(modelText));
 }
 
 /** The processes, the assumptions and the parameters of the model of some guarantees. */
@@ -122,7 +121,7 @@ function modelText(guarantees: readonly Guarantee[]): string {
   ];
   const set = settingsText(model);
   const untried = untriedText({ model, verdict: 'holds' }) || [];
-  const scopes = [...groupedBy(guarantees, scopeOf)].map(([scope, some]) => {
+  const scopes = [...Map.groupBy(guarantees, scopeOf)].map(([scope, some]) => {
     return `Checked${scope === '' ? '' : ` ${scope}`}: ${codes(some.map(({ name }) => name))}.`;
   });
   const lines = [
@@ -165,7 +164,7 @@ function settingsText({ parameters, protocol }: Model): string {
 /** `3 nodes and 2 clients` */
 function processesText({ processes }: Model): string {
   return inWords(
-    [...groupedBy(processes, ({ role }) => role)].map(([role, { length }]) =>
+    [...Map.groupBy(processes, ({ role }) => role)].map(([role, { length }]) =>
       counted(length, role.replace(/(?<=[a-z])[A-Z]/g, ' $&').toLowerCase()),
     ),
   );

@@ -1,4 +1,4 @@
-import { getOrMake, memoize } from '../base/maps.ts';
+import { memoize } from '../base/maps.ts';
 import { FaultlineError } from '../base/errors.ts';
 import { hasTrait } from '../protocol/property-scopes.ts';
 import { BreadthFirst } from './explore/breadth-first.ts';
@@ -231,7 +231,10 @@ function abstractionOf(property: Refines, parameters: ParameterValues): Abstract
   const given = property.parameters?.(parameters) ?? {};
   const text = JSON.stringify(given);
   const made = abstractionsOf(property);
-  return getOrMake(made, text, () => new Abstraction(property.abstract as Protocol, given));
+  return made.getOrInsertComputed(
+    text,
+    () => new Abstraction(property.abstract as Protocol, given),
+  );
 }
 
 function valueKey(value: unknown): string {

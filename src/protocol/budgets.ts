@@ -3,7 +3,7 @@
  * at most k times. The step beyond a budget stays enabled and only leaves the bounds of the check, as with a
  * constraint. So a budget never causes a deadlock or a fair cycle. See ADR 40.
  */
-import { getOrMake, memoize } from '../base/maps.ts';
+import { memoize } from '../base/maps.ts';
 import type { Model } from './model.ts';
 import type { View } from './view.ts';
 
@@ -52,7 +52,7 @@ const exceeded = new WeakMap<Budgets, Set<string>>();
 
 /** Records that a search has found a step beyond the budget of a source. */
 export function noteExceeded(budgets: Budgets, { role, name }: WorkSource): void {
-  getOrMake(exceeded, budgets, () => new Set()).add(JSON.stringify([role, name]));
+  exceeded.getOrInsertComputed(budgets, () => new Set()).add(JSON.stringify([role, name]));
 }
 
 /** Those budgets of a model that have cut off a run so far. Undefined if none has. */

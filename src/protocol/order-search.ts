@@ -1,4 +1,3 @@
-import { getOrMake, groupedBy } from '../base/maps.ts';
 import { answerKey, type History, type Operation } from './history.ts';
 import type { CallResults, CallOutcome, ResultTable } from './result-table.ts';
 
@@ -166,7 +165,7 @@ class OrderSearch<Call, Answer> {
       return answered;
     });
     this.#answeredCount = this.#lanes.reduce((sum, { length }) => sum + length, 0);
-    const equals = groupedBy(this.#unanswered.sort(byTime), ({ results }) => results);
+    const equals = Map.groupBy(this.#unanswered.sort(byTime), ({ results }) => results);
     // A call that is often repeated has no value of its own, like `dequeue`. No answer can show that it took effect.
     this.#unanswered = [...equals.values()].sort((one, other) => other.length - one.length).flat();
   }
@@ -215,7 +214,7 @@ class OrderSearch<Call, Answer> {
     const uses = [...answered, ...this.#unanswered].flatMap((entry) =>
       [...new Set(wordsOf(answerKey(entry.call)))].map((word) => ({ word, entry })),
     );
-    for (const [word, [first, ...others]] of groupedBy(uses, (use) => use.word)) {
+    for (const [word, [first, ...others]] of Map.groupBy(uses, (use) => use.word)) {
       if (others.some(({ entry }) => entry.results !== first!.entry.results)) continue;
       for (const { entry } of [first!, ...others])
         entry.rank = Math.min(entry.rank, ranks.get(word) ?? Infinity);
@@ -337,7 +336,7 @@ class OrderSearch<Call, Answer> {
 
   #cutAfter({ counts }: Cut<Call, Answer>, { lane }: Entry<Call, Answer>): Cut<Call, Answer> {
     const next = counts.with(lane, counts[lane]! + 1);
-    return getOrMake(this.#cuts, next.join(), () => this.#makeCut(next));
+    return this.#cuts.getOrInsertComputed(next.join(), () => this.#makeCut(next));
   }
 
   #makeCut(counts: readonly number[]): Cut<Call, Answer> {
@@ -382,7 +381,7 @@ function* byCost<Item>(agenda: Map<number, Item[]>): Generator<Item> {
 
 /** Notes a position, unless its state was reached with a subset of its unanswered operations. */
 function isNew<Call, Answer>({ cut, state, used }: Position<Call, Answer>): boolean {
-  const rivals = getOrMake(cut.reached, state, () => new Set());
+  const rivals = cut.reached.getOrInsertComputed(state, () => new Set());
   let count = 0;
   for (const rival of rivals) {
     if ((rival & used) === rival) return false;

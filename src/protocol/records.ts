@@ -16,18 +16,7 @@ export function isPlainObject(value: unknown): value is Record<string, unknown> 
 }
 
 /**
- * The same as `{ ...record }`, for a copy that gets more keys or is frozen. On Node 20, that takes ten times as long after a spread,
- * and gives each copy a hidden class of its own.
- */
-export function shallowCopy<Fields extends object>(record: Fields): Fields {
-  // Assigning this key would set the prototype.
-  return isObject(record) && Object.hasOwn(record, '__proto__')
-    ? { ...record }
-    : Object.assign({}, record);
-}
-
-/**
- * Prevents inference like `NoInfer`, in the form that XState uses. `NoInfer` needs TypeScript 5.4, and rejects a union
+ * Prevents inference like `NoInfer`, in the form that XState uses. `NoInfer` itself rejects a union
  * of messages next to a function.
  */
 export type Fixed<Type> = [Type][Type extends unknown ? 0 : never];

@@ -1,5 +1,4 @@
 import { FaultlineError } from '../base/errors.ts';
-import { getOrMake } from '../base/maps.ts';
 import { answerKey, type SequentialObject } from './history.ts';
 import { isSameData } from './plain-data.ts';
 import { ValueTable, type Source } from './values/value-table.ts';
@@ -104,10 +103,10 @@ export class ResultTable<State, Call, Answer> {
   resultsOf(call: Call): CallResults<Call, Answer> {
     const find = () => {
       const id = this.#numberOf(call, this.#callValues);
-      return getOrMake(this.#calls, id, () => ({ id, call, outcomes: new Map() }));
+      return this.#calls.getOrInsertComputed(id, () => ({ id, call, outcomes: new Map() }));
     };
     const isObject = typeof call === 'object' && call !== null;
-    return isObject ? getOrMake(this.#callsByObject, call, find) : find();
+    return isObject ? this.#callsByObject.getOrInsertComputed(call, find) : find();
   }
 
   /** The outcome of a call in the state with this number. */

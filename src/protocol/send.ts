@@ -7,7 +7,7 @@ import type {
   ParameterizedObject,
 } from 'xstate';
 import { FaultlineError } from '../base/errors.ts';
-import { shallowCopy, type Fixed } from './records.ts';
+import type { Fixed } from './records.ts';
 import type { ProcessId, Sent } from './role.ts';
 
 type Params = ParameterizedObject['params'] | undefined;
@@ -128,7 +128,7 @@ export function broadcast<
 const replacedFields = new WeakMap<object, unknown>();
 
 function withReceiver(message: EventObject, to: ProcessId): Sent<EventObject> {
-  const sent = Object.assign(shallowCopy(message), { to });
+  const sent = { ...message, to };
   const own = (message as { readonly to?: unknown } | undefined)?.to;
   if (own !== undefined && own !== to) replacedFields.set(sent, own);
   return sent;
@@ -157,7 +157,7 @@ export function requireNoReplacedField(sent: EventObject): void {
  */
 export function withSender<Event extends EventObject>(event: Event, from: ProcessId): Event {
   const { from: own = from } = event as { readonly from?: unknown };
-  if (own === from) return Object.assign(shallowCopy(event), { from });
+  if (own === from) return { ...event, from };
   throw new FaultlineError(
     'FL201',
     `${from} emits "${event.type}" with from: ${JSON.stringify(own)}, but "from" is reserved for the sender.`,

@@ -3,7 +3,6 @@
  * role has put into the event, if they are constants or parts of the context.
  */
 import type { EventObject } from 'xstate';
-import { getOrMake } from '../base/maps.ts';
 import { areSameItems, isAlike } from './plain-data.ts';
 import { frozenCopy } from './values/copies.ts';
 import { leftWritable } from './values/freezing.ts';
@@ -59,9 +58,9 @@ export class NamedStimuli {
       (twinOf
         ? { event, name: { ...event, [twinKey]: equal.length + 1 }, twinOf }
         : { event, name: event });
-    getOrMake((this.#byHash ??= new Map<number, NamedStimulus[]>()), hash, () => []).push(
-      same === undefined ? named : { ...same, event },
-    );
+    (this.#byHash ??= new Map<number, NamedStimulus[]>())
+      .getOrInsertComputed(hash, () => [])
+      .push(same === undefined ? named : { ...same, event });
     return named;
   }
 }

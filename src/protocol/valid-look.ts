@@ -2,7 +2,7 @@
  * Validates the looks that a spec computes for its pictures. A wrong field is left out and reported, so that the rest
  * can still be drawn.
  */
-import { getOrMake, memoize } from '../base/maps.ts';
+import { memoize } from '../base/maps.ts';
 import { FaultlineError } from '../base/errors.ts';
 import {
   lookFills,
@@ -133,7 +133,7 @@ function errorsOf(where: string, value: unknown, expected: Shape): readonly Faul
 const knownShapes = new Map<string, ReturnType<typeof makeShapes>>();
 
 function shapesFor(ids: readonly ProcessId[]) {
-  return getOrMake(knownShapes, ids.join(' '), () => makeShapes(ids));
+  return knownShapes.getOrInsertComputed(ids.join(' '), () => makeShapes(ids));
 }
 
 function makeShapes(ids: readonly ProcessId[]) {

@@ -5,7 +5,6 @@ import {
   type Trace,
   type TraceStep,
 } from '../engine/verdict/trace.ts';
-import { groupedBy } from '../base/maps.ts';
 import { isObject } from '../protocol/records.ts';
 import type { Fold } from './idle-rounds.ts';
 import { counted, onOneLine } from './text-layout.ts';
@@ -40,7 +39,7 @@ export function countingFolds(
   const keys = steps.map((step, at) => `${at >= (cycle?.start ?? 0)} ${stepShape(step)}`);
   const isRow = steps.map(({ action }) => action.kind !== 'tick');
   for (const { from, until } of idle) isRow.fill(false, from - 1, until);
-  const indicesByKey = groupedBy(
+  const indicesByKey = Map.groupBy(
     [...keys.keys()].filter((at) => isRow[at]),
     (at) => keys[at],
   );
@@ -94,7 +93,7 @@ const valueWidthMax = 60;
 /** The line that replaces the folded steps: `294 steps repeat, until client has sent=99; store has log=99 items`. */
 function foldText({ start, steps }: Trace, first: number, end: number): string {
   const changes = changesBetween(steps[first - 1]?.state ?? start, steps[end - 1]!.state);
-  const owners = [...groupedBy(changes.filter(isOfContext), ({ process }) => process)].map(
+  const owners = [...Map.groupBy(changes.filter(isOfContext), ({ process }) => process)].map(
     ([id, own]) => {
       const fields = own.map(({ field, after }) => {
         const text = after === undefined ? 'undefined' : valueText(after);

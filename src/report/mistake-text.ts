@@ -1,4 +1,3 @@
-import { groupedBy } from '../base/maps.ts';
 import { exactDurationText } from '../protocol/clock-time.ts';
 import type { Model } from '../protocol/model.ts';
 import { isSameData } from '../protocol/plain-data.ts';
@@ -175,7 +174,7 @@ function eventPhrases(verb: string, extra: readonly EventData[], missing: readon
   const receiversOf = (events: readonly EventData[]) =>
     [...new Set(events.map(({ to }) => to as string | undefined))].join(', ');
   const listOf = (events: readonly EventData[], hasReceivers: boolean) =>
-    [...groupedBy(events, textOf)]
+    [...Map.groupBy(events, textOf)]
       .map(([text, same]) => {
         const { length } = same.filter(({ to }) => to === same[0]!.to);
         return `${text}${length > 1 ? ` ${length} times` : ''}${hasReceivers ? ` to ${receiversOf(same)}` : ''}`;

@@ -1,4 +1,3 @@
-import { groupedBy } from '../base/maps.ts';
 import type { LookCells, LookValue } from '../protocol/looks.ts';
 import type { Model } from '../protocol/model.ts';
 import { isSameData } from '../protocol/plain-data.ts';
@@ -41,11 +40,11 @@ const observationsMax = 40;
 /** Prepares the explanation of a trace for questions about single steps. */
 export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
   const { reads = [], paths = [], observations = [], stateLooks = [], mistake } = explanation;
-  const observed = groupedBy(observations, ({ step }) => step);
+  const observed = Map.groupBy(observations, ({ step }) => step);
   const parents = new Set(
     paths.flatMap((path) => path.map((_, at) => path.slice(0, at).join('\n'))),
   );
-  const innermost = groupedBy(
+  const innermost = Map.groupBy(
     paths.filter((path) => !parents.has(path.join('\n'))),
     (path) => path.slice(0, 3).join('\n'),
   );

@@ -1,4 +1,3 @@
-import { groupedBy } from '../base/maps.ts';
 import { isMessageFault } from '../protocol/faults.ts';
 import type { ProcessLook } from '../protocol/looks.ts';
 import { jsonData } from '../protocol/plain-data.ts';
@@ -329,7 +328,7 @@ function listWording(glyphs: Glyphs): Wording {
 /** Groups the receivers of equal messages: `sends prepare to a, b`. */
 function messageTexts(changes: readonly Change[], kind: 'sent' | 'gone', verb: string) {
   const own = changes.flatMap((change) => (change.kind === kind ? change : []));
-  const byText = groupedBy(own, ({ command, message }) =>
+  const byText = Map.groupBy(own, ({ command, message }) =>
     command === undefined ? eventText({ ...message }) : `"${command}"`,
   );
   return [...byText].map(
@@ -378,10 +377,10 @@ function sentTypeTexts(_: unknown, step?: TakenStep): readonly string[] {
   const { sent = [], lost = [] } = step?.traffic ?? {};
   const leaving = sent.filter((message) => message.copyOf === undefined && !lost.includes(message));
   const envelopes = leaving.map(({ envelope }) => envelope);
-  const types = [...groupedBy(envelopes, ({ type }) => type)].map(([type, same]) => {
+  const types = [...Map.groupBy(envelopes, ({ type }) => type)].map(([type, same]) => {
     // A broadcast counts once.
     const count = Math.max(
-      ...[...groupedBy(same, ({ to }) => to).values()].map(({ length }) => length),
+      ...[...Map.groupBy(same, ({ to }) => to).values()].map(({ length }) => length),
     );
     return count === 1 ? type : `${type} (${count} times)`;
   });

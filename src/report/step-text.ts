@@ -18,7 +18,6 @@ import { foldsOf, isPlainTick, type Fold } from './idle-rounds.ts';
 import { reasonsOf, type Reasons } from './reasons.ts';
 import { describeStep, isReason } from './step-description.ts';
 import { valueText } from './value-text.ts';
-import { groupedBy } from '../base/maps.ts';
 
 /** How much to print of the steps of a trace. */
 export interface StepTextOptions extends TextOptions {
@@ -97,7 +96,7 @@ export function startTexts({ processes }: StateRecord): readonly string[] {
 
 /** A sentence for each text, with the processes that have it and a verb in the singular or plural. */
 function sharedTexts(owned: readonly { id: string; text: string }[], one: string, many: string) {
-  return [...groupedBy(owned, ({ text }) => text)].map(([text, same]) =>
+  return [...Map.groupBy(owned, ({ text }) => text)].map(([text, same]) =>
     onOneLine(`${same.map(({ id }) => id).join(', ')} ${same.length === 1 ? one : many} ${text}`),
   );
 }

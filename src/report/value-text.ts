@@ -1,5 +1,4 @@
 import type { KeyPath } from '../engine/audit/recorder.ts';
-import { groupedBy } from '../base/maps.ts';
 import { withTimeTexts } from '../protocol/clock-time.ts';
 import { isRecord } from '../protocol/records.ts';
 import { onOneLine, truncated, widthOf } from './text-layout.ts';
@@ -144,7 +143,7 @@ function mergedTexts(name: string, texts: readonly string[]): readonly string[] 
     const [, key, rest] = /^\.(.+?)((?:[. ]|: |[+-]?=).*)$/s.exec(text.slice(name.length)) ?? [];
     return { text, key, rest };
   });
-  return [...groupedBy(changes, (change) => change.rest ?? change).values()].map((same) => {
+  return [...Map.groupBy(changes, (change) => change.rest ?? change).values()].map((same) => {
     const { text, rest } = same[0]!;
     return same.length === 1 ? text : `${name}.{${same.map(({ key }) => key).join()}}${rest}`;
   });

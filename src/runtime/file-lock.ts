@@ -14,7 +14,7 @@ export type Unlock = () => Promise<void>;
 const attemptsMax = 4;
 const pauseMsMax = 40;
 
-/** The longest address of a socket on macOS. Linux allows 107 bytes. Node 20 cuts off the rest without an error. */
+/** The longest address of a socket on macOS. Linux allows 107 bytes. */
 const addressBytesMax = 103;
 
 /**

@@ -11,7 +11,7 @@ import type { Model, ProcessDeclaration } from '../protocol/model.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import { contextsIn, partsIn, type FoundContext } from '../engine/audit/found-values.ts';
 import { typesReadBy, whyMessagesHinder } from '../engine/system/unbounded-messages.ts';
-import { getOrMake, memoize } from '../base/maps.ts';
+import { memoize } from '../base/maps.ts';
 import { longestWaitIn } from '../engine/verdict/time.ts';
 import { sinceStart } from '../protocol/clock-time.ts';
 import type { WorkSource } from '../protocol/budgets.ts';
@@ -219,8 +219,8 @@ function isConfirmed(
   budget: { work: number; readonly isLast: boolean },
   probe: StartGrowthProbe,
 ): boolean {
-  const known = getOrMake(climbs, model, () => new Map<string, GrowthProbe | boolean>());
-  const climb = getOrMake(known, field, () => probe(model, { field }));
+  const known = climbs.getOrInsertComputed(model, () => new Map<string, GrowthProbe | boolean>());
+  const climb = known.getOrInsertComputed(field, () => probe(model, { field }));
   if (typeof climb === 'boolean') return climb;
   const end = climb.work + budget.work;
   const isOpen = () => climb.growth === undefined && (climb.isRising || climb.work < ceilingWork);

@@ -1,5 +1,4 @@
 /** Counts the values of each part of the state, so that a report can tell a user which data makes a model large. */
-import { getOrMake } from '../base/maps.ts';
 import { stateText } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
@@ -108,7 +107,10 @@ function distinctTexts(
   for (let at = 0; at < numbers.length; at += stride) {
     looks += 1;
     for (const [part, text] of read(numbers[Math.floor(at)]!)) {
-      const known = getOrMake(found, part, () => ({ texts: new Set<string>(), present: 0 }));
+      const known = found.getOrInsertComputed(part, () => ({
+        texts: new Set<string>(),
+        present: 0,
+      }));
       known.texts.add(text);
       known.present += 1;
     }

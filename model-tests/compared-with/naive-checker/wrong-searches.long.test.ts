@@ -43,7 +43,7 @@ describe('The naive search', async () => {
 
   class BlindToOrder extends Reference {
     override key(state: ReferenceState) {
-      const letters = [...state.letters].sort((one, other) => (one.key < other.key ? -1 : 1));
+      const letters = state.letters.toSorted((one, other) => (one.key < other.key ? -1 : 1));
       return super.key({ ...state, letters });
     }
   }

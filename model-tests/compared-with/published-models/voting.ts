@@ -163,7 +163,7 @@ export function withVote(state: VotingState, vote: VoteFor): VotingState {
 
 /** The votes in the order in which states store them. */
 export function sortedVotes(votes: readonly Vote[]): readonly Vote[] {
-  return [...votes].sort(([one], [other]) => one - other);
+  return votes.toSorted(([one], [other]) => one - other);
 }
 
 /** Each possible last vote of a quorum before a ballot: its ballot and voter, or -1 and null for none. */

@@ -298,7 +298,7 @@ describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
     const tops = await page.evaluate<readonly number[]>(
       '["lesson", "network", "actions", "spacetime"].map((id) => document.getElementById(id).getBoundingClientRect().top)',
     );
-    expect(tops).toEqual([...tops].sort((one, other) => one - other));
+    expect(tops).toEqual(tops.toSorted((one, other) => one - other));
     expect(new Set(tops).size).toBe(4);
     // The result and the next stage are scrolled into view.
     const pings = [1, 2].map((ponger) => `deliver ping(round=1) pinger → ponger${ponger}`);

@@ -4,7 +4,7 @@ import { referenceRecord, TimerNames } from '../../../src/engine/reference/refer
 import { stateRecord, type StateRecord } from '../../../src/engine/system/state-record.ts';
 import { initialStates, slotKey, successorsOf } from '../../../src/engine/system/steps.ts';
 import type { System } from '../../../src/engine/system/system.ts';
-import { getOrMake, memoize } from '../../../src/base/maps.ts';
+import { memoize } from '../../../src/base/maps.ts';
 import { startTime } from '../../../src/protocol/clock-time.ts';
 import type { Model } from '../../../src/protocol/model.ts';
 import { queueIndex } from '../../../src/protocol/server.ts';
@@ -78,7 +78,7 @@ export function findMissingState(run: ZoneRun, states: readonly PlainState[]): s
   const outlineOf = (parts: readonly Part[]) => String(parts.map(({ text }) => text).sort());
   const nodes = new Map<string, ZoneNode[]>();
   for (const node of (run.proof ?? run).store.nodes)
-    getOrMake(nodes, outlineOf(partsIn(node.discrete)), () => []).push(node);
+    nodes.getOrInsertComputed(outlineOf(partsIn(node.discrete)), () => []).push(node);
   const missing = states.find(
     (state) =>
       !nodes

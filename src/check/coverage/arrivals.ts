@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { ObsoleteMessages } from '../../engine/system/obsolete-messages.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import type { System } from '../../engine/system/system.ts';
@@ -28,7 +27,7 @@ export function arrivalsAt(system: System, slot: number): ReadonlyMap<string, re
     const { event } = stateSlots.messageTable.message(message);
     const arrivals = new Map<number, OpenArrival>();
     const arrivalIn = (local: number) =>
-      getOrMake(arrivals, local, () => {
+      arrivals.getOrInsertComputed(local, () => {
         const { alive, state } = process.local(local);
         const delivered = { process: slot, local, message };
         const matters = effects.hasEffect(delivered);
@@ -44,7 +43,7 @@ export function arrivalsAt(system: System, slot: number): ReadonlyMap<string, re
       for (const next of later.get(local) ?? []) arrival.later.push(arrivalIn(next));
     }
     markEarlier([...arrivals.values()]);
-    const ofType = getOrMake(byType, event.type, () => []);
+    const ofType = byType.getOrInsertComputed(event.type, () => []);
     for (const arrival of arrivals.values()) ofType.push(arrival);
   }
   return byType;
@@ -62,7 +61,7 @@ interface OpenArrival extends Arrival {
 function markEarlier(arrivals: readonly OpenArrival[]): void {
   const earlier = new Map<OpenArrival, OpenArrival[]>();
   for (const arrival of arrivals) {
-    for (const next of arrival.later) getOrMake(earlier, next, () => []).push(arrival);
+    for (const next of arrival.later) earlier.getOrInsertComputed(next, () => []).push(arrival);
   }
   const open = arrivals.filter(({ matters }) => matters);
   // The loop also visits the items that it appends to `open`.
@@ -104,7 +103,7 @@ function changesOf(
     const run = tables.runs[tables.slotBase[slot]! + value]!;
     if (run < 0) continue;
     const from = nodeOf.get(locals[value]!)!;
-    const next = getOrMake(later, from, () => new Set<number>());
+    const next = later.getOrInsertComputed(from, () => new Set<number>());
     for (const { own } of moves.arena.moves(run)) next.add(nodeOf.get(locals[own]!)!);
     next.delete(from);
   }
@@ -125,7 +124,7 @@ function inFlightAt(
     const { local, inbox } = stateSlots.pair(slot, value);
     const node = nodeOf.get(local)!;
     for (const item of inboxes.items(inbox)) {
-      getOrMake(found, messageTable.messageOf(item), () => new Set<number>()).add(node);
+      found.getOrInsertComputed(messageTable.messageOf(item), () => new Set<number>()).add(node);
     }
   }
   return found;

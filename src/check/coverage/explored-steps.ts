@@ -1,5 +1,4 @@
 import type { PartTaken } from '../../traces/simulation/stepper.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { expandedAgain } from '../../engine/explore/explored.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -226,8 +225,8 @@ class StepCounts {
     if (slot === undefined) return;
     const value = slots[slot] as number;
     const { local } = this.#system.stateSlots.pair(slot, value);
-    const summaries = getOrMake(this.#summaries, id, () => new Map<number, StepSummary>());
-    getOrMake(summaries, local, () => {
+    const summaries = this.#summaries.getOrInsertComputed(id, () => new Map<number, StepSummary>());
+    summaries.getOrInsertComputed(local, () => {
       const process = this.#system.stateSlots.processes[slot] as ProcessTable;
       const action = this.#system.action(id);
       const step = this.#system.stepIn(id, slots) as LocalStep;
@@ -252,7 +251,7 @@ class StepCounts {
   messages(): readonly MessageCount[] {
     const flows = new Map<string, Flow>();
     const flowOf = (key: string) =>
-      getOrMake(flows, key, (): Flow => ({ sentIn: new Map(), receivedIn: new Map() }));
+      flows.getOrInsertComputed(key, (): Flow => ({ sentIn: new Map(), receivedIn: new Map() }));
     for (const { sent, received, state, count } of this.#steps) {
       for (const [key, sender] of sent) add(flowOf(key).sentIn, sender, count);
       for (const key of received) add(flowOf(key).receivedIn, state, count);
@@ -307,7 +306,10 @@ class StepCounts {
       if (!('to' in event)) return [];
       const { type, to, ...content } = event as SentMessage;
       const receiver = this.#roles.get(to);
-      const contents = getOrMake(this.#contents, type, () => new Map<string, MessageContent>());
+      const contents = this.#contents.getOrInsertComputed(
+        type,
+        () => new Map<string, MessageContent>(),
+      );
       contents.set(canonical(content, 'a message'), content);
       return receiver === undefined ? [] : [[JSON.stringify([type, role, receiver]), state]];
     });

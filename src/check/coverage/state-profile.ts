@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { hears } from '../../engine/statechart/chart.ts';
 import type { System } from '../../engine/system/system.ts';
 import { needsAllMessages } from '../../engine/verdict/obsolete-reduction.ts';
@@ -142,7 +141,7 @@ function optionCode(
 ): string | null {
   const typesOf = new Map<string, string[]>();
   for (const [type, own] of conditions) {
-    for (const { code } of own) getOrMake(typesOf, code, () => []).push(type);
+    for (const { code } of own) typesOf.getOrInsertComputed(code, () => []).push(type);
   }
   if (typesOf.size === 0) return null;
   const clauses = [...typesOf].map(([code, types]) => {

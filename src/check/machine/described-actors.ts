@@ -13,7 +13,6 @@ import {
 import { partsOf } from '../../engine/statechart/parts.ts';
 import { actionTypes, isMachine } from '../../engine/xstate.ts';
 import { listInlineFunctions } from './inline-code.ts';
-import { groupedBy } from '../../base/maps.ts';
 
 /** An actor that a machine invokes, spawns, or only names. */
 export interface DescribedActor {
@@ -103,8 +102,8 @@ export function describeActors(
     ...[...spawns.values(), ...inCode].map((spawned) => ({ ...spawned, isSpawned: true })),
     ...Object.entries(named).map(([name, logic]) => ({ name, logic })),
   ];
-  const actors = [...groupedBy(uses, ({ name }) => name).values()]
-    .flatMap((sameName) => [...groupedBy(sameName, ({ logic }) => logic).values()])
+  const actors = [...Map.groupBy(uses, ({ name }) => name).values()]
+    .flatMap((sameName) => [...Map.groupBy(sameName, ({ logic }) => logic).values()])
     .map((same): DescribedActor => {
       const { name, logic } = same[0]!;
       return {
@@ -119,7 +118,7 @@ export function describeActors(
     actors,
     outline: withActorNames(
       outline,
-      groupedBy(invocations, ({ state }) => state),
+      Map.groupBy(invocations, ({ state }) => state),
     ),
     spawns: new Map([...spawns].map(([action, { name }]) => [action, name])),
   };

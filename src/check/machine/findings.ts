@@ -23,7 +23,6 @@ import type { System } from '../../engine/system/system.ts';
 import { exploredStates, type ExploredStates } from './explored-states.ts';
 import { hintsAbout } from './hints.ts';
 import { ignoredConfig } from './ignored-config.ts';
-import { groupedBy } from '../../base/maps.ts';
 import { listed } from './transitions.ts';
 import type { SearchResult } from '../../engine/verdict/verdict.ts';
 import type { SpecCoverage } from '../../searches/exercised-parts.ts';
@@ -368,7 +367,7 @@ function ignoredEvents({ explored, model }: FindingContext): readonly MachineFin
     ({ isDone, dead, handled }) => !isDone && (dead < 0 || handled.size > 0),
   );
   const active = going.flatMap(({ leaves, handled }) => leaves.map((leaf) => ({ leaf, handled })));
-  return [...groupedBy(active, ({ leaf }) => leaf)].flatMap(([leaf, all]) => {
+  return [...Map.groupBy(active, ({ leaf }) => leaf)].flatMap(([leaf, all]) => {
     const names = types.filter((type) => !all.some(({ handled }) => handled.has(type)));
     return names.length === 0 ? [] : [{ ...about('ignores', 'note', leaf), names }];
   });

@@ -5,7 +5,6 @@ import { parseFunction } from '../../engine/functions/function-source.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
 import { isOwnType } from '../../engine/xstate.ts';
 import { isActive, stateName } from './structure.ts';
-import { groupedBy } from '../../base/maps.ts';
 import {
   effectsIn,
   isOpaque,
@@ -165,9 +164,9 @@ function unlikeOthers(
   seen: VisitedMachine,
 ): readonly Hint[] {
   const sent = moves.filter(({ type }) => type !== '' && !isOwnType(type));
-  const groups = groupedBy(sent, ({ type, target }) => `${type} ${target.map(stateName).join()}`);
+  const groups = Map.groupBy(sent, ({ type, target }) => `${type} ${target.map(stateName).join()}`);
   return [...groups.values()].flatMap((group) => {
-    const users = groupedBy(
+    const users = Map.groupBy(
       group.flatMap(({ effects }) => [...new Set(operationsOf(effects))]),
       (operation) => operation,
     );

@@ -5,7 +5,6 @@ import type { MachineNotes } from '../../protocol/machine.ts';
 import { actorEvents, isOwnType } from '../../engine/xstate.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import type { MachineFinding } from './finding.ts';
-import { groupedBy } from '../../base/maps.ts';
 import {
   guardFunctions,
   isOpaque,
@@ -133,7 +132,7 @@ function barriersOf(
       .flatMap((node) => (node.type === 'history' ? [node, ...defaultsOf(node)] : [node]))
       .map((node) => ({ area: areaOf(node), move })),
   );
-  const waysInto = groupedBy(ways, ({ area }) => area);
+  const waysInto = Map.groupBy(ways, ({ area }) => area);
   // A search backward through unreached states: the loop also visits those that it adds.
   const areas = new Set([state]);
   for (const area of areas) {

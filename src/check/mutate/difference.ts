@@ -1,5 +1,4 @@
 import { countsToward, type RunBound } from '../../engine/verdict/run-bound.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { sameSlots, Successors } from '../../engine/explore/transition-system.ts';
 import { isTimerCalled, type Action } from '../../engine/system/action.ts';
@@ -311,7 +310,7 @@ export class Side {
   }
 
   #number(text: string): number {
-    return getOrMake(this.#texts, text, () => this.#texts.size + 1);
+    return this.#texts.getOrInsertComputed(text, () => this.#texts.size + 1);
   }
 }
 

@@ -21,7 +21,6 @@ import { countedEventsOf } from '../../engine/verdict/run-bound.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { PropertyResult, SearchOptions, SearchResult } from '../../engine/verdict/verdict.ts';
 import { FaultlineError } from '../../base/errors.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { DataMeter } from './data-meter.ts';
@@ -319,7 +318,7 @@ export class Original {
     let hasOutgrown = false;
     const isOutgrown = (tables: StateSlots) => {
       current = tables;
-      const meter = getOrMake(meters, tables, () => new DataMeter(this.#largest));
+      const meter = meters.getOrInsertComputed(tables, () => new DataMeter(this.#largest));
       const isOver = meter.measure(tables).excess > excessPerState * limits.statesMax;
       hasOutgrown ||= isOver;
       return isOver;

@@ -8,7 +8,6 @@ import { growthOf, setsWithEqualItems, type Growth } from '../../searches/growth
 import { SpecError } from '../../engine/verdict/trace.ts';
 import type { AgingResult, PropertyResult, Verdict } from '../../engine/verdict/verdict.ts';
 import { FaultlineError } from '../../base/errors.ts';
-import { groupedBy } from '../../base/maps.ts';
 import { budgetFor, limitingBudgets, listBudgets } from '../../protocol/budgets.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { verdictOnProperties } from '../conclude.ts';
@@ -271,7 +270,7 @@ function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): 
   const ending = isSettled ? settledEnding(variant, main) : (limit ?? 'statesMax');
   // Audit each property with the computed steps of the search that has decided it. Other searches may never have
   // evaluated the property, and so may not have recorded which data it reads.
-  const byTables = groupedBy(Object.keys(ledger.model.properties), (name) => {
+  const byTables = Map.groupBy(Object.keys(ledger.model.properties), (name) => {
     const { from } = grounds.find(({ entry }) => entry.property === name) ?? {};
     const steps = from?.variant === variant ? from.outcome?.knownSteps : undefined;
     return steps?.find(({ isExplored }) => isExplored) ?? main.knownSteps[0];

@@ -1,4 +1,3 @@
-import { groupedBy } from '../../base/maps.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { ModelJson } from '../../report/formats/check-json.ts';
 import { coverageText } from '../../report/text/coverage-text.ts';
@@ -55,7 +54,7 @@ function grouped(
   records: readonly CoverageRecord[],
   isOneModel: boolean,
 ): readonly (readonly CoverageRecord[])[] {
-  const groups = groupedBy(records, ({ protocol, parameters, mutation }) => {
+  const groups = Map.groupBy(records, ({ protocol, parameters, mutation }) => {
     const values = Object.entries(parameters).sort(([one], [other]) => (one < other ? -1 : 1));
     return isOneModel ? protocol : JSON.stringify([protocol, values, mutation]);
   });

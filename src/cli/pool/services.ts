@@ -1,5 +1,4 @@
 /** What a worker does with the tasks of each command. */
-import { getOrMake } from '../../base/maps.ts';
 import { withPauses } from '../../check/given-options.ts';
 import { mutantJudge } from '../../check/mutate/mutant-jobs.ts';
 import { summarizeWalks } from '../../check/walk-batches.ts';
@@ -59,7 +58,7 @@ export async function startService({
       const { performDocsTask } = await import('faultline/docgen');
       const specs = new Map<string, Promise<FoundSpec>>();
       return async ({ address, limits, task }: DocsTask, { signal, onProgress }) => {
-        const { protocol, variables } = await getOrMake(specs, address.spec, () =>
+        const { protocol, variables } = await specs.getOrInsertComputed(address.spec, () =>
           load(address, true),
         );
         return performDocsTask(protocol, task, {

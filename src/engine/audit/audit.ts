@@ -1,5 +1,4 @@
 import { FaultlineError } from '../../base/errors.ts';
-import { groupedBy } from '../../base/maps.ts';
 import { helpersOf } from '../functions/called-functions.ts';
 import { declaredCode, runFunctionsIn } from '../functions/outer-variables.ts';
 import { skippedActionsOf } from '../statechart/plain-actions.ts';
@@ -137,7 +136,7 @@ function replyDoubts(
   fields: readonly AbsentReplyField[],
   extent: AuditExtent,
 ): readonly AuditDoubt[] {
-  const alike = groupedBy(fields, ({ server, reply, name }) => `${server} ${reply} ${name}`);
+  const alike = Map.groupBy(fields, ({ server, reply, name }) => `${server} ${reply} ${name}`);
   return [...alike.values()].map((some) => {
     const { server, reply, name, nearest, isOptional } = some[0]!;
     const roles = some.map(({ role }) => role);

@@ -6,7 +6,6 @@ import { stimuliIn } from '../statechart/stimuli.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import { FaultlineError } from '../../base/errors.ts';
-import { groupedBy } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import type { Model } from '../../protocol/model.ts';
 import { canonical, isAlike } from '../../protocol/plain-data.ts';
@@ -50,7 +49,7 @@ function follow(model: Model, index: number, table: ChartTable): readonly Retake
     ({ state, trigger }) =>
       model.protocol.machine === undefined || !trigger || steps.get(state, trigger)!.taken,
   );
-  const unreached = new Map(groupedBy(calls, ({ state }) => states.keyAt(state)));
+  const unreached = new Map(Map.groupBy(calls, ({ state }) => states.keyAt(state)));
   const first: RetakenStep[] = [];
   const waiting: (Pick<RetakenStep, 'from' | 'trigger'> & { to: RetakenStep[] })[] = startInputs(
     table,

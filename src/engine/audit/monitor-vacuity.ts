@@ -1,4 +1,3 @@
-import { groupedBy } from '../../base/maps.ts';
 import { descriptorsOf } from '../functions/event-types.ts';
 import { parseFunction } from '../functions/function-source.ts';
 import { runFunctionsIn } from '../functions/outer-variables.ts';
@@ -127,7 +126,7 @@ function absentFields(watched: Watched): readonly Absent[] {
   const wildcards = descriptors.toSorted((one, other) => other.length - one.length);
   const ruleFor = ({ type }: EventData) =>
     descriptors.includes(type) ? type : wildcards.find((name) => matchesType(name, type));
-  const observations = groupedBy(monitor.observations, ruleFor);
+  const observations = Map.groupBy(monitor.observations, ruleFor);
   const { chart, id, input } = monitor.declaration;
   const ids = stateSlots.model.processes.map(({ id }) => id);
   const kinds = keyKindsIn(chart, () => [
@@ -139,7 +138,7 @@ function absentFields(watched: Watched): readonly Absent[] {
   const rules = monitorRules.get(chart.config);
   const repeatAll = () => {
     const reports: Report[] = [];
-    const byRule = [...groupedBy(steps, ({ trigger }) => ruleFor(trigger.event))];
+    const byRule = [...Map.groupBy(steps, ({ trigger }) => ruleFor(trigger.event))];
     const misses = byRule.flatMap(([rule, some]) => {
       if (rule === undefined) return [];
       const copies = new MissedKeys();

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import type { AbsentName } from '../verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 import { closestName } from '../../protocol/nearest.ts';
@@ -102,7 +101,7 @@ export class PropertyKeys {
       known: new Set(),
       fewest: Infinity,
     });
-    getOrMake(this.#wanted, text, make).of.add(owner);
+    this.#wanted.getOrInsertComputed(text, make).of.add(owner);
   }
 
   /** Forgets the keys that one of these contexts has. It asks for the contexts only while a key is missing. */

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { isObject, isPlainObject } from '../../protocol/records.ts';
 import type { View } from '../../protocol/view.ts';
 
@@ -87,7 +86,7 @@ export class Recorder {
     if (Array.isArray(value)) return value.map((item) => this.#partOfView(item, place.child(null)));
     if (!isObject(value) || typeof value.matches !== 'function') return this.#data(value, place);
     const own = this.#top.child(String(value.id));
-    return getOrMake(own.wrappers, value, () => this.#methods(value, own));
+    return own.wrappers.getOrInsertComputed(value, () => this.#methods(value, own));
   }
 
   #data(value: unknown, place: Place): unknown {

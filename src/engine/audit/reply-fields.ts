@@ -1,4 +1,3 @@
-import { getOrMake, groupedBy } from '../../base/maps.ts';
 import { runFunctionsIn } from '../functions/outer-variables.ts';
 import { hearsIn, matchesType, nodesOf } from '../statechart/chart.ts';
 import type { EventData } from '../system/action.ts';
@@ -42,7 +41,7 @@ export function findAbsentReplyFields(
   const { processes } = stateSlots;
   if (processes.every(({ declaration }) => declaration.server === undefined)) return [];
   const replies = repliesIn(stateSlots);
-  const roles = groupedBy(processes, ({ declaration }) => declaration.role);
+  const roles = Map.groupBy(processes, ({ declaration }) => declaration.role);
   return [...roles].flatMap(([role, receivers]) => {
     const { chart } = receivers[0]!.declaration;
     const data = () => [
@@ -59,7 +58,7 @@ export function findAbsentReplyFields(
         const path = missed.slice(1);
         const mayComeLater = varyingFields.some((field) => path.includes(field));
         if (!isExplored && similar === undefined && mayComeLater) return [];
-        const owners = [...groupedBy(eventsTo(receivers, stateSlots), (event) => event.type)]
+        const owners = [...Map.groupBy(eventsTo(receivers, stateSlots), (event) => event.type)]
           .filter(([, some]) => keysBeside(some, path) === undefined)
           .map(([owner]) => owner);
         if (owners.length > 0 && !isInOwnCode(chart, path.at(-1)!, type, owners)) return [];
@@ -92,7 +91,7 @@ function repliesIn({ messageTable, model }: StateSlots): ReadonlyMap<object, Rep
     return server === undefined ? [] : { role, event };
   });
   const replies = new Map<object, Replies>();
-  for (const some of groupedBy(sent, ({ role, event }) => `${role} ${event.type}`).values()) {
+  for (const some of Map.groupBy(sent, ({ role, event }) => `${role} ${event.type}`).values()) {
     const events = some.map(({ event }) => event);
     const alike = { server: some[0]!.role, type: events[0]!.type, events };
     for (const event of events) replies.set(event, alike);
@@ -117,7 +116,7 @@ function repeatSteps(
       repeat(
         from,
         trigger!,
-        getOrMake(missed, alike, () => new MissedKeys(['event'])),
+        missed.getOrInsertComputed(alike, () => new MissedKeys(['event'])),
       );
     }
   }

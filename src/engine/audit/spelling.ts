@@ -2,7 +2,6 @@ import type { AnyStateMachine } from 'xstate';
 import { sourceText } from '../functions/function-source.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 import { isMachine } from '../xstate.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { chartsEver, type Model } from '../../protocol/model.ts';
 import { closestName, isSlip } from '../../protocol/nearest.ts';
 import { isPlain } from '../../protocol/values/object-kinds.ts';
@@ -86,8 +85,7 @@ export class Spelling {
   isSuspect(key: string): boolean {
     if (!/\p{L}/u.test(key)) return false;
     const hasOtherStyle = () => [...this.#names].some((name) => isOtherStyle(key, name));
-    return getOrMake(
-      this.#suspects,
+    return this.#suspects.getOrInsertComputed(
       unnumbered(key),
       () => !this.#mentions(key) || hasOtherStyle(),
     );

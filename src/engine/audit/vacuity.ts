@@ -1,4 +1,3 @@
-import { getOrMake, groupedBy } from '../../base/maps.ts';
 import { nodesOf } from '../statechart/chart.ts';
 import type { QuestionSubject, SlotQuestion } from '../system/decision-tree.ts';
 import type { StateSlots } from '../system/state-slots.ts';
@@ -34,7 +33,7 @@ export function vacuityTest(
   const absentInMonitors = (questions: readonly SlotQuestion[]) =>
     stateSlots.monitors.flatMap((_, index) =>
       questions.some(({ slot }) => slot === stateSlots.monitorSlot(index))
-        ? getOrMake(ofMonitors, index, () => absentForMonitor(stateSlots, index))
+        ? ofMonitors.getOrInsertComputed(index, () => absentForMonitor(stateSlots, index))
         : [],
     );
   return (property) => {
@@ -122,7 +121,7 @@ function missingKeys(
 /** All messages that were sent, by the names under which a recorded view lists them. */
 function messageLists({ messageTable }: StateSlots): ReadonlyMap<string, readonly unknown[]> {
   const all = messageTable.data as readonly { readonly type: string }[];
-  const byType = groupedBy(all, ({ type }) => `inFlight(${type})`);
+  const byType = Map.groupBy(all, ({ type }) => `inFlight(${type})`);
   return new Map([['messages', all], ...byType]);
 }
 

@@ -4,7 +4,7 @@
  *
  * Cost: up to 100 ms to make all charts, and more to parse them. So ask only about a key that the search hasn't seen.
  */
-import { getOrMake, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 import { chartsEver, modelsEver, type Model } from '../../protocol/model.ts';
 import { monitorRules } from '../../protocol/observer.ts';
 import { isObject, isPlainObject } from '../../protocol/records.ts';
@@ -111,7 +111,7 @@ const knownShapes = memoize((_: Model) => new Map<string, readonly Shape[]>());
 
 /** @param owner - A role, a monitor, or `of processes` for all roles. */
 function shapesOf(model: Model, owner: string): readonly Shape[] {
-  return getOrMake(knownShapes(model), owner, () => {
+  return knownShapes(model).getOrInsertComputed(owner, () => {
     const role = owner === 'of processes' ? undefined : owner;
     const roots: unknown[] = [];
     const add = ({ processes, monitors, parameters }: Model) => {

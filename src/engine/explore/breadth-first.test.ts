@@ -144,7 +144,7 @@ describe('BreadthFirst', () => {
       ],
     });
     expect(outcome(search)).toMatchObject({ distinct: 10, stuck: 1, ending: 'complete' });
-    expect([...ways(search)].sort(([one], [other]) => one - other)).toEqual([
+    expect(ways(search).toSorted(([one], [other]) => one - other)).toEqual([
       [0, [0, 1, 2, 3]],
       [1, [0]],
       [2, [0, 1, 2, 3, 4, 5]],

@@ -2,7 +2,7 @@
  * Asks Node's inspector what JavaScript can't tell about a function: where it is defined, and which variables are
  * around it.
  */
-import { getOrMake, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 import { sourceText } from './function-source.ts';
 
 /** What this file needs from Node. It imports no module of Node, so that it also loads and compiles for a browser. */
@@ -118,7 +118,7 @@ export function placeInFunction(code: object, offset: number): string | undefine
 function sourceMapIn(source: string): SourceMap | undefined {
   const encoded = /^\/\/# sourceMappingURL=data:.*?;base64,(.+)$/m.exec(source)?.[1];
   if (encoded === undefined) return undefined;
-  const bytes = Uint8Array.from(atob(encoded), (character) => character.charCodeAt(0));
+  const bytes = Uint8Array.fromBase64(encoded);
   const { SourceMap } = process.getBuiltinModule('node:module');
   return new SourceMap(JSON.parse(new TextDecoder().decode(bytes)));
 }
@@ -153,7 +153,7 @@ export function scriptsOfFunctions(): ((code: object) => LoadedScript | undefine
   return (code) => {
     const id = locationOf(code)?.scriptId;
     if (id !== undefined && !scripts.has(id)) listScripts();
-    return id === undefined ? undefined : getOrMake(scripts, id, () => undefined);
+    return id === undefined ? undefined : scripts.getOrInsertComputed(id, () => undefined);
   };
 }
 
@@ -194,7 +194,7 @@ function listScripts(): void {
     session.on('Debugger.scriptParsed', ({ params: { scriptId, url, isModule } }) => {
       let text: string | undefined;
       const source = () => (text ??= sourceOfScript(scriptId));
-      getOrMake(scripts, scriptId, () => ({
+      scripts.getOrInsertComputed(scriptId, () => ({
         path: url.startsWith('file:')
           ? process.getBuiltinModule('node:url').fileURLToPath(url)
           : url,

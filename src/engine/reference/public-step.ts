@@ -1,6 +1,6 @@
 import * as xstate from 'xstate';
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import { getOrMake, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import { readyToExplore } from '../statechart/chart.ts';
 import { frozenState, type LocalState } from '../statechart/local-state.ts';
@@ -142,7 +142,7 @@ interface Copy {
 const copiesOf = memoize((_: AnyStateMachine) => new Map<string, Copy>());
 
 function copyOf(chart: AnyStateMachine, process: string): Copy {
-  return getOrMake(copiesOf(chart), process, () => makeCopy(chart, process));
+  return copiesOf(chart).getOrInsertComputed(process, () => makeCopy(chart, process));
 }
 
 function makeCopy(chart: AnyStateMachine, process: string): Copy {

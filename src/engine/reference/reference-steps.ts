@@ -280,7 +280,7 @@ function clockText(process: ReferenceProcess): string {
 
 function suspectsText({ suspects }: ReferenceProcess): string {
   const known = Object.entries(suspects).filter(([, others]) => others.length > 0);
-  const sorted = known.map(([timer, others]) => `${timer}: ${[...others].sort().join()}`);
+  const sorted = known.map(([timer, others]) => `${timer}: ${others.toSorted().join()}`);
   return sorted.sort().join(' ');
 }
 

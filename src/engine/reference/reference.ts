@@ -70,7 +70,6 @@ import {
   type StartedStep,
 } from './reference-steps.ts';
 import type { StateRecord } from '../system/state-record.ts';
-import { getOrMake } from '../../base/maps.ts';
 
 /**
  * A second, simple implementation of a model's semantics, used to verify results of the fast search
@@ -128,7 +127,10 @@ export class Reference {
       const start = { kind: 'start', input: declaration.inputs[chosen[index] ?? 0] } as const;
       const process = { declaration, offsets: offsetsOf(index) };
       const key = `${index} ${chosen[index]} ${ahead[index]}`;
-      return getOrMake(known, key, () => chartStep(model, this.#startTime, process, start).step);
+      return known.getOrInsertComputed(
+        key,
+        () => chartStep(model, this.#startTime, process, start).step,
+      );
     });
     const empty: ReferenceState = {
       ...this.#startTime,

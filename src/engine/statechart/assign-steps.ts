@@ -1,5 +1,4 @@
 import type { AnyActor, AnyStateMachine, AnyTransitionDefinition, EventObject } from 'xstate';
-import { getOrMake } from '../../base/maps.ts';
 import { assignmentOf, withContext, type Assignment } from '../xstate.ts';
 import { inMachine } from './chart.ts';
 import type { Runner, SelectedTransitions } from './compute-step.ts';
@@ -75,7 +74,7 @@ export class AssignSteps {
 
   #assigning(transition: AnyTransitionDefinition): Assigning | null {
     if (transition !== this.#last?.transition) {
-      const assigning = getOrMake(this.#known, transition, () => this.#read(transition));
+      const assigning = this.#known.getOrInsertComputed(transition, () => this.#read(transition));
       this.#last = { transition, assigning };
     }
     return this.#last.assigning;

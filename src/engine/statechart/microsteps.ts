@@ -6,7 +6,6 @@ import type {
   AnyTransitionDefinition,
   EventObject,
 } from 'xstate';
-import { getOrMake } from '../../base/maps.ts';
 import {
   actionTypes,
   assignmentOf,
@@ -84,8 +83,7 @@ export class Microsteps {
     scope: AnyActorScope,
     transition: AnyTransitionDefinition,
   ): AnyMachineSnapshot | undefined {
-    const known = getOrMake(
-      this.#known,
+    const known = this.#known.getOrInsertComputed(
       transition,
       () => new Map<object, Microstep | number | null>(),
     );

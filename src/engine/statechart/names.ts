@@ -10,7 +10,7 @@ import {
 } from '../functions/function-source.ts';
 import { anonymousEventOf, timerId, type RaiseParams } from './timers.ts';
 import { actionTypes, isAfter, isMachine } from '../xstate.ts';
-import { getOrMake, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 
 /** Names in a chart, as far as they can be read from it. */
 export interface Names {
@@ -49,7 +49,7 @@ export function timerNamesIn(chart: AnyStateMachine): Names {
  * @throws FaultlineError `FL104` for a delay whose timers can't be told from others.
  */
 export function timersCalled(chart: AnyStateMachine, name: string): readonly string[] {
-  return getOrMake(calledTimers(chart), name, () => findTimers(chart, name));
+  return calledTimers(chart).getOrInsertComputed(name, () => findTimers(chart, name));
 }
 
 /** The names by which a declaration can mean a timer, such as the type of its event, given the name that actions use. */

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import type { FaultKindOn, Partition } from '../../protocol/faults.ts';
 import type { CrashLoss } from '../../protocol/server-crashes.ts';
 import type { ActionRole } from '../explore/transition-system.ts';
@@ -195,7 +194,7 @@ export class ActionTable {
   }
 
   #number(key: string, make: () => Action, started?: Started): number {
-    return getOrMake(this.#numbers, key, () => this.#add(make(), started));
+    return this.#numbers.getOrInsertComputed(key, () => this.#add(make(), started));
   }
 
   #add(action: Action, started?: Started): number {

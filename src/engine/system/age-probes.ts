@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../base/errors.ts';
-import { getOrMake, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 import type { MonitorDeclaration, ProcessDeclaration } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
 import { retiming, splitTimes, type Retime } from '../../protocol/stored-times.ts';
@@ -169,7 +169,7 @@ export class AgeProbes {
       throw error;
     }
     if (splitTimes(this.#answersTo(read, states)).times.length === 0) return [];
-    const further = getOrMake(this.#further, query, () => new Map<string, Asked>());
+    const further = this.#further.getOrInsertComputed(query, () => new Map<string, Asked>());
     const note = (asked: Asked) => read.has(nameOf(asked)) || further.set(nameOf(asked), asked);
     for (let count = -1; count < further.size;) {
       count = further.size;

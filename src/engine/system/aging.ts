@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import type { Ages } from '../../protocol/model.ts';
 import { retiming, splitTimes, withoutTimes, type Retime } from '../../protocol/stored-times.ts';
 import type { Check, StepTest } from '../explore/checks.ts';
@@ -178,7 +177,7 @@ export class Aging {
       const message = messageTable.messageOf(item);
       if (!this.isStamped(message)) return item;
       const text = JSON.stringify(withoutTimes(messageTable.envelope(message)));
-      return getOrMake(this.#unstamped, text, () => item);
+      return this.#unstamped.getOrInsertComputed(text, () => item);
     };
     return items.map(numberOf).sort((one, other) => one - other);
   }

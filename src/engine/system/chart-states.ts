@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { collectionWith, setKey } from '../../protocol/values/copies.ts';
 import { isCollection, isPlain } from '../../protocol/values/object-kinds.ts';
 import { isObject } from '../../protocol/records.ts';
@@ -181,7 +180,7 @@ export class ChartStates {
     const index = this.#forms.push(form);
     const number = this.#isMerged ? this.#numberFor(state, index) : index;
     this.#numbers.push(number);
-    if (number !== index) getOrMake(this.#merged, number, () => [number]).push(index);
+    if (number !== index) this.#merged.getOrInsertComputed(number, () => [number]).push(index);
     this.#indices.set(form, isForm, index);
     if (index < keptMax) this.#first[index] = frozenState(state);
     else if (!state.isRebuildable) this.#kept.set(index, frozenState(state));
@@ -209,7 +208,7 @@ export class ChartStates {
 /** A copy in which all records have sorted keys. It has the same constants, and the same objects occur twice. */
 function withSortedKeys(value: unknown, copies: Map<object, unknown>): unknown {
   if (!isObject(value) || isConstant(value)) return value;
-  return getOrMake(copies, value, (): unknown => {
+  return copies.getOrInsertComputed(value, (): unknown => {
     const sorted = (part: unknown) => withSortedKeys(part, copies);
     if (isCollection(value)) return collectionWith(value, sorted);
     if (!isPlain(value)) return value;

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { emptyDisk, restartInput } from '../../protocol/role.ts';
@@ -86,7 +85,7 @@ export class ChartSteps {
       } catch (error) {
         if (!(error instanceof ClockRead)) throw error;
         this.#clockReads.requireReading(this.#locals.at(local).clock, error);
-        reading = getOrMake(this.#readsClock, state, () => new Map<Trigger, number>());
+        reading = this.#readsClock.getOrInsertComputed(state, () => new Map<Trigger, number>());
         reading.set(trigger, Infinity);
       }
     }

@@ -1,5 +1,5 @@
 import { FaultlineError, type ErrorCode } from '../../base/errors.ts';
-import { getOrMake, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 import { chartsEver, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { matchesType } from '../statechart/chart.ts';
@@ -90,7 +90,7 @@ const knownTimers = new WeakMap<Model, Set<string>>();
 
 /** The events for which a chart has a transition. The guard of an `always` may also read others. */
 export function eventsIn(chart: Chart, name: string): Names {
-  return getOrMake(knownEvents(chart), name, () => findEvents(chart, name));
+  return knownEvents(chart).getOrInsertComputed(name, () => findEvents(chart, name));
 }
 
 const knownEvents = memoize((_: Chart) => new Map<string, Names>());

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { compareTexts } from '../../protocol/plain-data.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { ValueParts } from '../explore/test-table.ts';
@@ -83,7 +82,7 @@ function messageQuestions(stateSlots: StateSlots, type: string | undefined) {
   if (known.size === 0) knownQuestions.set(stateSlots, known);
   // A search adds channels when they are first used.
   const name = type === undefined ? `${channels.length}` : `${channels.length} ${type}`;
-  return getOrMake(known, name, () => {
+  return known.getOrInsertComputed(name, () => {
     const isWanted = (item: number) =>
       messageTable.message(messageTable.messageOf(item)).event.type === type;
     const subject = { kind: 'messages', name: type } as const;

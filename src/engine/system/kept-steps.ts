@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { areSameItems } from '../../protocol/plain-data.ts';
 import { constantsText } from '../../protocol/values/notes.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
@@ -116,8 +115,8 @@ export class KeptSteps {
             'to' in event || constantsText(event),
           ]),
         ]);
-    const indices = getOrMake(this.#indices, visited, () => new Map<string, number>());
-    return (this.#lastOutline = getOrMake(indices, text, () => {
+    const indices = this.#indices.getOrInsertComputed(visited, () => new Map<string, number>());
+    return (this.#lastOutline = indices.getOrInsertComputed(text, () => {
       const outline = { emissions, timersBefore, timersStarted, actorsStarted, visited, taken };
       return this.#outlines.push(outline) - 1;
     }));

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 
 /**
@@ -34,11 +33,11 @@ export class LiveMessages {
   }
 
   #state(key: number): ChartState {
-    return getOrMake(this.#states, key, () => ({ live: 0n, earlier: new Set() }));
+    return this.#states.getOrInsertComputed(key, () => ({ live: 0n, earlier: new Set() }));
   }
 
   #bit(key: string): bigint {
-    return getOrMake(this.#bits, key, () => 1n << BigInt(this.#bits.size));
+    return this.#bits.getOrInsertComputed(key, () => 1n << BigInt(this.#bits.size));
   }
 }
 

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { MonitorDeclaration } from '../../protocol/model.ts';
 import { ignoresKeyOrder } from '../functions/key-order.ts';
@@ -229,7 +228,7 @@ export class MonitorTable {
   #observed(event: EventData): Observation {
     const form = `=${JSON.stringify(event)}${constantsText(event)}`;
     const key = () => canonical(event, `the observation "${event.type}"`);
-    return getOrMake(this.#known, form, () => {
+    return this.#known.getOrInsertComputed(form, () => {
       const observation = { event, trigger: { kind: 'event', event }, key: key(), form } as const;
       this.#onTrigger.set(observation.trigger, observation);
       return observation;

@@ -74,7 +74,7 @@ describe('Inboxes', () => {
     await fc.assert(
       fc.property(fc.array(fc.nat({ max: 12 }), { maxLength: 8 }), (messages) => {
         const inboxes = new Inboxes(false, untimed);
-        const sorted = [...messages].sort((left, right) => left - right);
+        const sorted = messages.toSorted((left, right) => left - right);
         const inbox = filled(inboxes, messages);
         expect(inboxes.items(inbox)).toEqual(sorted);
         expect(filled(inboxes, sorted)).toBe(inbox);

@@ -2,7 +2,6 @@
  * Represents the messages in flight as integers. Each message, each content of an unordered inbox and each content of a
  * fifo channel gets a number, so that a state only stores these numbers.
  */
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import { mixBits } from '../../base/random.ts';
@@ -181,7 +180,7 @@ export class MessageTable {
   #message(event: EventData, from: number, to: number): Message {
     // A real network carries text, so no two parts of a received message are the same object.
     const form = `=${to} ${JSON.stringify(event)}`;
-    return getOrMake(this.#known, form, () => {
+    return this.#known.getOrInsertComputed(form, () => {
       const key = `${to} ${canonical(event, `the message "${event.type}"`)}`;
       const sent = transportedCopy(event);
       return { event: sent, trigger: { kind: 'event', event: sent }, from, to, key, form };

@@ -2,7 +2,6 @@
  * Gives each local state of a process a number, and remembers the steps between them. So XState computes each step
  * once, however many global states contain it.
  */
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
@@ -345,9 +344,9 @@ export class ProcessTable {
     if (trigger.kind === 'start') return trigger;
     while (trigger.kind === 'event' && this.#stimuliWritten < this.stimuli.length) {
       const own = this.stimuli[this.#stimuliWritten++]!;
-      getOrMake(this.#triggers, triggerText(own), () => own);
+      this.#triggers.getOrInsertComputed(triggerText(own), () => own);
     }
-    return getOrMake(this.#triggers, triggerText(trigger), () => trigger);
+    return this.#triggers.getOrInsertComputed(triggerText(trigger), () => trigger);
   }
 
   /** The action in which the process takes a step on a trigger. */

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { ValueTable } from '../../protocol/values/value-table.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
@@ -56,7 +55,7 @@ export class SharedSteps {
     const options = { values: new ValueTable(), freezesLater: true };
     for (const process of processes) {
       const { chart, id, role } = process;
-      const stepper = getOrMake(ofCharts, chart, () =>
+      const stepper = ofCharts.getOrInsertComputed(chart, () =>
         stepperOf(chart, { ...options, name: role }),
       );
       steppers.set(process, this.#caching(process, stepper.as(id, process)));
@@ -88,7 +87,10 @@ export class SharedSteps {
   }
 
   #caching(process: ProcessDeclaration, stepper: Stepper): Stepper {
-    const passed = getOrMake(this.#passed, process.role, () => new Set<readonly ChartPart[]>());
+    const passed = this.#passed.getOrInsertComputed(
+      process.role,
+      () => new Set<readonly ChartPart[]>(),
+    );
     const known = new Map<number, Map<unknown, KnownStep>>();
     let count = 0;
     let ignoresOrder = ignoresEntryOrder(process);
@@ -115,7 +117,7 @@ export class SharedSteps {
         passed.add(step.visited);
         if (from !== undefined && key !== undefined && hasRoom) {
           frozenState(step.next);
-          const kept = getOrMake(known, from.form, () => new Map<unknown, KnownStep>());
+          const kept = known.getOrInsertComputed(from.form, () => new Map<unknown, KnownStep>());
           kept.set(key, { from, step });
           count += 1;
           this.#undo?.push(() => {
@@ -155,5 +157,5 @@ function keyOf(
   // Unlike a message, a stimulus may contain what JSON leaves out.
   if (chooseStimuli !== undefined)
     return values.numberOf(trigger.event, { where: () => 'an event' });
-  return getOrMake(eventTexts, trigger, () => JSON.stringify(trigger.event));
+  return eventTexts.getOrInsertComputed(trigger, () => JSON.stringify(trigger.event));
 }

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import {
   allFaultKinds,
   budgetOf,
@@ -238,7 +237,7 @@ export class StateSlots {
       const { chart, id, role } = declaration;
       const make = () => stepperOf(chart, { ...recheck, name: role, values, freezesLater: true });
       const stepper =
-        sharedStepper(declaration) ?? getOrMake(steppers, chart, make).as(id, declaration);
+        sharedStepper(declaration) ?? steppers.getOrInsertComputed(chart, make).as(id, declaration);
       const stimuli = new StimulusTable(declaration, stepper.once, model);
       return new ProcessTable(declaration, stepper, model, { merging, stimuli });
     });
@@ -468,7 +467,7 @@ export class StateSlots {
    * @param words - A short description, unique among the effects on this slot.
    */
   effect(words: string, slot: number, apply: Operator, parts?: EffectParts): Effect {
-    return getOrMake(this.#effects, `${slot} ${words}`, () => ({
+    return this.#effects.getOrInsertComputed(`${slot} ${words}`, () => ({
       parts,
       slot,
       operator: this.tables.addOperator(slot, this.#reducing(slot, apply)),
@@ -525,7 +524,7 @@ export class StateSlots {
     const owner = this.channels.find((channel) => channel.slot === slot) as ChannelSlot;
     const items = this.offeredBy(owner, value);
     const key = items.length > 1 ? items.join() : (items[0] ?? -1 - owner.to);
-    const operator = getOrMake(this.#deliveries, key, () =>
+    const operator = this.#deliveries.getOrInsertComputed(key, () =>
       tables.addOperator(owner.to, (pair) =>
         items.length === 0 ? disabled : this.deliveryRun(items, pair, owner),
       ),

@@ -2,7 +2,6 @@
  * Stores the computed steps of one chart in lists of integers, because a search can have millions of them. It also
  * lists the steps that verify that merged states behave alike.
  */
-import { getOrMake } from '../../base/maps.ts';
 import { withClocksReplaced } from '../../protocol/without-clock.ts';
 import { IntList } from '../explore/int-list.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
@@ -246,8 +245,11 @@ export class StepTable {
     const { formsOf, counterparts, take, textOf, restingText, joinsStimuli = false } = comparing;
     const { states } = this;
     const countsOn = (trigger: Trigger | number | undefined) => {
-      const compared = getOrMake(this.#compared, state, () => new Map<typeof trigger, number[]>());
-      return getOrMake(compared, trigger, (): number[] => []);
+      const compared = this.#compared.getOrInsertComputed(
+        state,
+        () => new Map<typeof trigger, number[]>(),
+      );
+      return compared.getOrInsertComputed(trigger, (): number[] => []);
     };
     const stateCount = () => states.formsOf(state)?.length ?? 1;
     const formAt = (at: number) => states.stateAt(states.formsOf(state)?.[at] ?? state);

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import {
   GENERATED,
   IS_MISSING,
@@ -393,7 +392,7 @@ export class System {
         const monitor = monitors[slot - first];
         return monitor === undefined ? value : [monitor.state(value).key, monitor.phaseOf(value)];
       });
-      const of = getOrMake(byData, JSON.stringify(data), () => slots);
+      const of = byData.getOrInsertComputed(JSON.stringify(data), () => slots);
       if (of !== slots) this.#twins.push({ slots, of });
     }
     return [...byData.values()];

@@ -2,7 +2,6 @@
  * Lets a search for cycles ignore the counters of budgets. These counters are no part of the protocol, so a run that
  * returns to the same state apart from them can repeat forever, although it exceeds every budget.
  */
-import { getOrMake } from '../../base/maps.ts';
 import type { Explored } from '../explore/explored.ts';
 import type { Bytes, Pausable } from '../explore/pausable.ts';
 import type { System } from '../system/system.ts';
@@ -26,7 +25,7 @@ export function* withoutBudgetCounters(system: System, found: Explored): Pausabl
   const faultNumbers: number[] = [];
   const faultNumberOf = (value: number) => {
     const { spent: _, ...record } = faults.record(value);
-    return getOrMake(faultKeys, JSON.stringify(record), () => faultKeys.size);
+    return faultKeys.getOrInsertComputed(JSON.stringify(record), () => faultKeys.size);
   };
   const keyOf = (words: Int32Array, offset: number) => {
     layout.unpack(words, offset, slots);
@@ -38,7 +37,7 @@ export function* withoutBudgetCounters(system: System, found: Explored): Pausabl
   const isFirst = new Uint8Array(store.count);
   for (let state = 0; state < store.count; state += 1) {
     const key = keyOf(store.segmentOf(state), store.offsetOf(state));
-    isFirst[state] = Number(getOrMake(firsts, key, () => state) === state);
+    isFirst[state] = Number(firsts.getOrInsertComputed(key, () => state) === state);
     if (state % statesPerPart === 0) yield store.count + bytesPerKey * firsts.size;
   }
   return {

@@ -1,5 +1,4 @@
 import { FaultlineError } from '../../base/errors.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
@@ -288,7 +287,7 @@ export class ActionClasses implements FairClasses {
       system.roleOf(id),
       system.timerOf(id),
     ).map(({ key, isStrong }) =>
-      getOrMake(this.#numbers, key, () => this.isStrong.push(isStrong) - 1),
+      this.#numbers.getOrInsertComputed(key, () => this.isStrong.push(isStrong) - 1),
     );
     return [...new Set(classes)];
   }

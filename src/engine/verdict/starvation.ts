@@ -8,7 +8,6 @@
  * oldest time. These ranks name the same message until an older time disappears, which therefore ends the wait of the class.
  * Only finitely many times are older than a starving message, so its class is finally postponed forever.
  */
-import { getOrMake } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import { retiming, splitTimes } from '../../protocol/stored-times.ts';
 import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts';
@@ -126,7 +125,7 @@ class RankedSteps implements FairClasses {
     const action = this.#system.action(id);
     const ranks = splitTimes(action).times.map(({ time }) => times.indexOf(time));
     if (ranks.length === 0 || ranks.includes(-1)) return [];
-    return getOrMake(this.#known, `${id} ${ranks.join()}`, () => {
+    return this.#known.getOrInsertComputed(`${id} ${ranks.join()}`, () => {
       const ranked = retiming((time) => startTime + 1000 * times.indexOf(time))(action);
       const timeless = this.#classes.of(id);
       const classes = this.#classes.ofVariant(id, ranked).filter((one) => !timeless.includes(one));

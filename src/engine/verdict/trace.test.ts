@@ -205,7 +205,7 @@ describe('verifyTrace', () => {
   it('compares message order only within queues', () => {
     const reversed = (found: Trace): Trace => {
       const [go, drop] = found.steps as [TraceStep, TraceStep];
-      const messages = [...drop.state.messages].reverse();
+      const messages = drop.state.messages.toReversed();
       return { ...found, steps: [go, { ...drop, state: { ...drop.state, messages } }] };
     };
     const unordered = traceOf('unordered', 'ab');

@@ -5,7 +5,7 @@
 import { fullLabelOf, type Action, type ActionKind } from '../../engine/system/action.ts';
 import { stepWith } from '../../engine/system/steps.ts';
 import { withTimingOf } from '../../engine/system/time/clock-probe.ts';
-import { getOrMake, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 import { canFail, type RepairKind } from '../../protocol/faults.ts';
 import { newHarms } from '../../report/step-description.ts';
 import { modelFor, type Settings } from '../../traces/files/link.ts';
@@ -210,7 +210,7 @@ interface Replica {
 const replicasOf = memoize((_: ModelStepper) => new Map<string, Replica>());
 
 function replicaOf(settings: Settings, { stepper, model }: Step): Replica {
-  return getOrMake(replicasOf(stepper), JSON.stringify(settings), () => {
+  return replicasOf(stepper).getOrInsertComputed(JSON.stringify(settings), () => {
     const larger = withTimingOf(modelFor(model.protocol, settings), model);
     return { stepper: new ModelStepper(larger, { recheckFirst: 0 }), states: new Map() };
   });

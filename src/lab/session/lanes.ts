@@ -14,7 +14,7 @@ export interface Lanes {
 /** Applies an arrangement. At least one lane stays visible. */
 export function lanesOf(ids: readonly string[], { order, hidden }: Arrangement): Lanes {
   const placeOf = (id: string) => (order.includes(id) ? order.indexOf(id) : order.length);
-  const sorted = [...ids].sort((one, other) => placeOf(one) - placeOf(other));
+  const sorted = ids.toSorted((one, other) => placeOf(one) - placeOf(other));
   const shown = sorted.filter((id) => !hidden.has(id));
   if (shown.length === 0) return { shown: sorted, hidden: [] };
   return { shown, hidden: sorted.filter((id) => hidden.has(id)) };

@@ -14,7 +14,6 @@ import { follow } from '../../traces/simulation/script.ts';
 import { pathTo, searchGraph } from '../../engine/explore/graph-search.ts';
 import { finish } from '../../engine/explore/pausable.ts';
 import { slotKey } from '../../engine/system/steps.ts';
-import { getOrMake, groupedBy } from '../../base/maps.ts';
 
 /** The number of earlier states to show. */
 const stemMax = 2;
@@ -153,8 +152,8 @@ function wayAlong(ids: readonly (number | undefined)[], cycleStart: number | und
 const memory = new WeakMap<ModelStepper, Map<string, readonly Enabled[]>>();
 
 function expand(stepper: ModelStepper, slots: Int32Array): readonly Enabled[] {
-  const own = getOrMake(memory, stepper, () => new Map<string, readonly Enabled[]>());
-  return getOrMake(own, slotKey(slots), () => enabledOrNone(stepper, slots));
+  const own = memory.getOrInsertComputed(stepper, () => new Map<string, readonly Enabled[]>());
+  return own.getOrInsertComputed(slotKey(slots), () => enabledOrNone(stepper, slots));
 }
 
 function enabledOrNone(stepper: ModelStepper, slots: Int32Array): readonly Enabled[] {
@@ -192,7 +191,7 @@ export function arrivalTo(
   to: number,
   from: number | undefined,
 ): readonly GraphEdge[] | undefined {
-  const edgesFrom = groupedBy(edges, (edge) => edge.from);
+  const edgesFrom = Map.groupBy(edges, (edge) => edge.from);
   const starts =
     from === undefined ? states.filter(({ initial }) => initial).map(({ id }) => id) : [from];
   const { goal } = finish(

@@ -4,7 +4,7 @@
  * @returns The line, from 1. Undefined if the property is declared elsewhere.
  */
 export function lineOfProperty(text: string, name: string): number | undefined {
-  const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const escaped = RegExp.escape(name);
   // Charts may have a state or an action of the same name, usually further up.
   const from = Math.max(text.search(/\bproperties\b/), 0);
   const found = new RegExp(`^\\s*['"]?${escaped}['"]?\\s*[:(,]`, 'm').exec(text.slice(from));

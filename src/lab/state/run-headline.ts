@@ -36,7 +36,7 @@ export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {
     return { tone: 'bad', word: 'Stopped', claim: 'The spec throws an error.' };
   }
   const brokenAt = new Map(starved.map((name) => [name, depth]));
-  for (const one of [...step.path].reverse()) {
+  for (const one of step.path.toReversed()) {
     for (const name of one.violated) brokenAt.set(name, one.depth);
   }
   if (brokenAt.size === 0) return safeHeadline(step);

@@ -1,4 +1,4 @@
-import { isObject, shallowCopy } from '../records.ts';
+import { isObject } from '../records.ts';
 import { freezeCollection } from './freezing.ts';
 import { isCollection, isDate, isPlain, membersOf, type Collection } from './object-kinds.ts';
 
@@ -82,7 +82,7 @@ export function withParts(
     const old = value[key];
     const part = change(old, key);
     if (Object.is(part, old)) continue;
-    copy ??= (Array.isArray(value) ? [...(value as unknown[])] : shallowCopy(value)) as never;
+    copy ??= (Array.isArray(value) ? [...(value as unknown[])] : { ...value }) as never;
     setKey(copy, key, part);
   }
   const result = copy === undefined ? value : Object.freeze(copy);

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { frozenCopy } from './copies.ts';
 import { deepFreeze } from './freezing.ts';
 import { isCollection, isPlain, membersOf, objectsIn } from './object-kinds.ts';
@@ -111,7 +110,7 @@ export function constantsText(event: object): string {
     if (!isObject(value)) return;
     place += 1;
     if (isConstant(value))
-      text += ` ${place}:${getOrMake(constantIds, value, () => (constantCount += 1))}`;
+      text += ` ${place}:${constantIds.getOrInsertComputed(value, () => (constantCount += 1))}`;
     else membersOf(value).forEach(visit);
   };
   visit(event);

@@ -88,7 +88,7 @@ export function marksWithRoom(
 
 /** The marks by their rank. Of equally important ones, the latest comes first. */
 export function byImportance(marks: readonly TimelineMark[]): TimelineMark[] {
-  return [...marks].sort((one, other) => one.rank - other.rank || other.step - one.step);
+  return marks.toSorted((one, other) => one.rank - other.rank || other.step - one.step);
 }
 
 type Unplaced = Omit<TimelineMark, 'step'>;

@@ -1,5 +1,4 @@
 /** The messages of a slide: the scene that shows each one, what becomes of it, and its arrow. */
-import { groupedBy } from '../../base/maps.ts';
 import { separates } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
@@ -71,7 +70,7 @@ export function arrowGroups(
   messages: readonly FatedMessage[],
   ids: readonly string[],
 ): readonly ArrowGroup[] {
-  return [...groupedBy(messages, ({ message }) => message.type)].map(([type, ofType]) => {
+  return [...Map.groupBy(messages, ({ message }) => message.type)].map(([type, ofType]) => {
     const lines: RowArrow[][] = [];
     for (const { message, fate } of ofType) {
       const arrow = { from: ids.indexOf(message.from), to: ids.indexOf(message.to), fate };

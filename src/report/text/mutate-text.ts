@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { changesBetween, SpecError, type Trace } from '../../engine/verdict/trace.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { Difference } from '../../check/mutate/difference.ts';
@@ -113,7 +112,7 @@ function stallingLines(
     for (const mutant of left) {
       for (const milestone of unreachedIn(mutant)) {
         const key = JSON.stringify([mutant.model.size, milestone]);
-        getOrMake(groups, key, () => ({ milestone, members: [] })).members.push(mutant);
+        groups.getOrInsertComputed(key, () => ({ milestone, members: [] })).members.push(mutant);
       }
     }
     const { milestone, members } = [...groups.values()].reduce((best, group) =>

@@ -21,7 +21,6 @@ import { countsSteps } from '../../engine/verdict/obsolete-reduction.ts';
 import { readsTime } from '../../engine/verdict/time.ts';
 import { traceInSlices, type Trace, type TraceCycle } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../base/errors.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
 import { combinedHash } from '../../base/random.ts';
 import { compileConstraint, RunStepper } from '../walks/run-stepper.ts';
@@ -478,7 +477,7 @@ export class CheckedRuns {
     if (known !== undefined) return known;
     const action = this.system.action(id);
     const type = hashAction.type({ action });
-    const words = getOrMake(this.#shapes, type, () => new Words());
+    const words = this.#shapes.getOrInsertComputed(type, () => new Words());
     const hadIds = words.areIds;
     const shape = combinedHash(type, words.numberOf(actionShape(action)));
     if (action.kind === 'stimulus') this.#types.set(shape, action.event.type);

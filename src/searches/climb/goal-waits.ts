@@ -11,7 +11,6 @@ import { ActionClasses } from '../../engine/verdict/fairness.ts';
 import type { CompiledLiveness } from '../../engine/verdict/liveness.ts';
 import { compileLiveness } from '../../engine/verdict/property-kinds.ts';
 import { lassoInTime } from '../../engine/verdict/time.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { QuietState } from './quiet-search.ts';
 
@@ -129,7 +128,7 @@ export class RunGoal {
     if (automatonStates.length === 0 || this.#demanded(slots, steps).size > 0) return false;
     const { violations, read } = this.#property;
     const label = read(packedState(this.#system, slots), 0);
-    return getOrMake(this.#acceptsStay, `${label} ${automatonStates.join()}`, () =>
+    return this.#acceptsStay.getOrInsertComputed(`${label} ${automatonStates.join()}`, () =>
       acceptsLasso({ ...violations, initial: automatonStates }, [label], 0),
     );
   }

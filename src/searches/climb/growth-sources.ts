@@ -1,5 +1,4 @@
 /** Finds the stimuli and timers that make a number grow, by reading the run in which that number got highest. */
-import { getOrMake } from '../../base/maps.ts';
 import { sourceOf, type GrowthSource } from '../growth.ts';
 import type { MeasureHistory } from './record-histories.ts';
 import type { CheckedRuns, LinkedRun } from './checked-runs.ts';
@@ -43,7 +42,7 @@ export function sourcesOf(
     const source = process === undefined ? undefined : sourceIn(run, process);
     if (source !== undefined) {
       const key = `${source.role} ${source.name}`;
-      const tally = getOrMake(tallies, key, () => ({
+      const tally = tallies.getOrInsertComputed(key, () => ({
         source,
         records: 0,
         count: 0,

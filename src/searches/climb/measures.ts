@@ -2,7 +2,6 @@
 import { contextAt } from '../../engine/audit/found-values.ts';
 import { hasActors } from '../../engine/statechart/chart.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { latestTimeIn, sinceStart } from '../../protocol/clock-time.ts';
 import { hasClocks } from '../../protocol/model.ts';
 import { isCollection, isPlain, membersOf } from '../../protocol/values/object-kinds.ts';
@@ -201,7 +200,7 @@ export class Measures {
   }
 
   #root(slot: number, source: Measure['source'], path: string, owner: string): DataPath {
-    return getOrMake(this.#roots, `${slot} ${path}${owner}`, () =>
+    return this.#roots.getOrInsertComputed(`${slot} ${path}${owner}`, () =>
       newDataPath({ path, owner, level: 0 }, { field: path + owner, source, slot }),
     );
   }
@@ -301,7 +300,7 @@ export class Words {
    * a counter.
    */
   indexOf(text: string): number {
-    return getOrMake(this.#indices, text, () => this.#indices.size);
+    return this.#indices.getOrInsertComputed(text, () => this.#indices.size);
   }
 
   /**

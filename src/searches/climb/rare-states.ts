@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { combinedHash, hashText, Random } from '../../base/random.ts';
 import type { Measurement } from './measures.ts';
 import { Region } from './regions.ts';
@@ -106,7 +105,7 @@ export class RareStates {
 
   /** A hash of a process's local state that, unlike `Measurement.kind`, also depends on its numbers and lengths. */
   #hashOf(local: Measurement, slot: number): number {
-    return getOrMake(this.#hashes, local, () =>
+    return this.#hashes.getOrInsertComputed(local, () =>
       [...local.values].reduce(
         (sum, [{ hash }, { max }]) => (sum + combinedHash(hash, max)) | 0,
         combinedHash(this.#roles[slot]!, local.kind),

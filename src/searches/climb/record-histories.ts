@@ -1,5 +1,4 @@
 /** Remembers, for each number and length in the states, the runs that have raised it to a new highest value. */
-import { getOrMake } from '../../base/maps.ts';
 import type { Measure, Measurement } from './measures.ts';
 import type { LinkedRun, CheckedRuns } from './checked-runs.ts';
 import type { RunStrategy } from './run-strategies.ts';
@@ -188,11 +187,11 @@ export class RecordHistories {
   }
 
   #offer(run: LinkedRun, measure: Measure, direction: Direction): void {
-    const own = getOrMake(this.#byDisturbance, run.disturbance?.name, () => ({
+    const own = this.#byDisturbance.getOrInsertComputed(run.disturbance?.name, () => ({
       up: new Map<Measure, RecordHistory>(),
       down: new Map<Measure, RecordHistory>(),
     }));
-    const history = getOrMake(own[direction], measure, () => {
+    const history = own[direction].getOrInsertComputed(measure, () => {
       const made = new RecordHistory((one) => this.#valueOf(one, measure, direction));
       this.all.push(Object.assign(made, { measure, isDisturbed: run.disturbance !== undefined }));
       return made;

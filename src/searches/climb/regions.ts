@@ -6,7 +6,6 @@ import { absent, PairMap } from '../../engine/explore/pair-map.ts';
 import { eventShape } from '../../engine/system/action.ts';
 import type { SystemStep } from '../../engine/system/steps.ts';
 import { timeAfter } from '../../engine/system/time/horizon.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { combinedHash, hashText, type Random } from '../../base/random.ts';
 import { cheapestOf } from './record-histories.ts';
 import { Words, type Measurement } from './measures.ts';
@@ -172,7 +171,9 @@ export class Regions {
 
   /** The region for the states that follow the last state of a run. It is created on first use. */
   around(approach: LinkedRun): Region {
-    return getOrMake(this.#byRun, approach, () => Object.assign(new Region(), { approach }));
+    return this.#byRun.getOrInsertComputed(approach, () =>
+      Object.assign(new Region(), { approach }),
+    );
   }
 
   /**
@@ -207,7 +208,7 @@ export class Regions {
         effects = this.#effectsOf(run, step, slot);
         this.#effects.set(local, step.id, effects);
       }
-      const region = getOrMake(this.#byEffects, effects, () => new Region());
+      const region = this.#byEffects.getOrInsertComputed(effects, () => new Region());
       if (run.length < (region.approach?.length ?? Infinity)) region.approach = run;
       const after = region.depth < depthMin ? undefined : runs.extend(run, step);
       if (after === undefined || after.isOutside) continue;
@@ -239,7 +240,7 @@ export class Regions {
     const shapes = emissions.map(
       ({ event }) =>
         hashText(event.type) +
-        getOrMake(this.#shapes, event.type, () => new Words()).numberOf(eventShape(event)),
+        this.#shapes.getOrInsertComputed(event.type, () => new Words()).numberOf(eventShape(event)),
     );
     for (const shape of new Set(shapes)) hash += shape;
     const { isTimed, model } = system.stateSlots;

@@ -3,7 +3,6 @@
  * an edit of each of 300 rows, a single step of a run would cost 300 local steps. Every run with fewer stimuli is still
  * a run of the model.
  */
-import { getOrMake, groupedBy } from '../../base/maps.ts';
 import { hasClocks, type Model, type StimulusSample } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
@@ -68,11 +67,11 @@ export class SampledStimuli {
     const { focus } = this;
     const fraction = this.#random.fraction();
     const isMany = ([type, { length }]: [string, readonly NamedStimulus[]]) =>
-      getOrMake(lengths, type, () => new Set<number>()).add(length).size > unsampledMax &&
+      lengths.getOrInsertComputed(type, () => new Set<number>()).add(length).size > unsampledMax &&
       length > unsampledMax;
     let isWhole: boolean | undefined;
     return (all) => {
-      const byType = groupedBy(all, ({ name }) => name.type);
+      const byType = Map.groupBy(all, ({ name }) => name.type);
       const many = new Set([...byType].filter(isMany).map(([, some]) => some));
       if (many.size === 0) return all;
       isWhole ??= !focus && this.#takesWhole(all.length, sampleSize * byType.size);

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { sameSlots } from '../../engine/explore/transition-system.ts';
 import {
   ChannelMoves,
@@ -139,7 +138,7 @@ export class Controls {
           this.#channel
             .delivery(item, slots[to]!, channel)
             .map((move) => this.#divided(to, slots[to]!, move));
-        moves.push(...getOrMake(this.#receivedAt(to, slots[to]!), item, find));
+        moves.push(...this.#receivedAt(to, slots[to]!).getOrInsertComputed(item, find));
       }
     }
     return moves;

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { finish } from '../../engine/explore/pausable.ts';
 import { none } from './diagrams.ts';
 import type { SymbolicMove } from './move.ts';
@@ -50,7 +49,10 @@ function markMoves({ manager, reached, steps }: StateSpace, log: CoverageLog): v
     const isCertain = !operators.some(({ mayDisable }) => mayDisable);
     for (const mark of marksIn(encoding.system, { slot: owner.slot, value, id: action })) {
       if (isCertain) log.mark(mark);
-      else getOrMake(open, JSON.stringify(mark), () => ({ mark, moves: [] })).moves.push(move);
+      else
+        open
+          .getOrInsertComputed(JSON.stringify(mark), () => ({ mark, moves: [] }))
+          .moves.push(move);
     }
   }
   for (const { mark, moves } of open.values()) {

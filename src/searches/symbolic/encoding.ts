@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { SlotQuestion } from '../../engine/system/decision-tree.ts';
 import {
@@ -245,7 +244,7 @@ export class Encoding {
         const moves = this.#channelMoves.delivery(item, this.slotWith(process, value), queue);
         return moves.flatMap((move) => this.#convert(process, value, move, [offers]));
       }
-      const faults = getOrMake(this.#faultActions, item, () =>
+      const faults = this.#faultActions.getOrInsertComputed(item, () =>
         this.#faults(to, alone, item).map(({ action }) => action),
       );
       return this.#inboxMoves.moves(to, { local: value, inbox: alone }, item).flatMap((move) => {
@@ -263,7 +262,7 @@ export class Encoding {
    */
   #taker(channel: Variable, item: number, left: number): VariableOperator {
     const { inboxes } = this.slots;
-    return getOrMake(this.#takers, `${item} ${left}`, () => {
+    return this.#takers.getOrInsertComputed(`${item} ${left}`, () => {
       return new VariableOperator(
         this.costs,
         channel,
@@ -354,7 +353,9 @@ export class Encoding {
   #alternativesOfAll(effects: readonly Effect[], first: readonly VariableOperator[]): Alternatives {
     let all: Alternatives = [first];
     for (const effect of effects) {
-      const next = getOrMake(this.#alternatives, effect, () => this.#alternativesOf(effect));
+      const next = this.#alternatives.getOrInsertComputed(effect, () =>
+        this.#alternativesOf(effect),
+      );
       all = all.flatMap((before) => next.map((more) => [...before, ...more]));
     }
     return all;
@@ -407,7 +408,7 @@ export class Encoding {
         return hear(value);
       } catch (error) {
         this.#note(error);
-        getOrMake(this.#failingValues, operator, () => new Set()).add(value);
+        this.#failingValues.getOrInsertComputed(operator, () => new Set()).add(value);
         return value;
       }
     };
@@ -421,12 +422,11 @@ export class Encoding {
   }
 
   #composed(first: VariableOperator, second: VariableOperator): VariableOperator {
-    const known = getOrMake(
-      this.#compositions,
+    const known = this.#compositions.getOrInsertComputed(
       first,
       () => new Map<VariableOperator, VariableOperator>(),
     );
-    return getOrMake(known, second, () => {
+    return known.getOrInsertComputed(second, () => {
       return new VariableOperator(this.costs, first.variable, (value) => {
         const between = first.apply(value);
         return between < 0 ? -1 : second.apply(between);

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { acceptingCycles } from '../../engine/explore/liveness/fair-components.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import {
@@ -96,7 +95,7 @@ export class FairCycles {
   ): ReadonlyMap<number, MoveSet> {
     const groups = new Map<number, SymbolicMove[]>();
     for (const move of moves) {
-      for (const id of classesOf(move.action)) getOrMake(groups, id, () => []).push(move);
+      for (const id of classesOf(move.action)) groups.getOrInsertComputed(id, () => []).push(move);
     }
     return new Map([...groups].map(([id, own]) => [id, new MoveSet(this.#space.manager, own)]));
   }

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { SafetyProperty } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
@@ -114,7 +113,7 @@ export class Findings {
       examinerOf(manager.encoding.system, name, ask),
       code,
     );
-    getOrMake(this.predicates, name, () => []).push(predicate);
+    this.predicates.getOrInsertComputed(name, () => []).push(predicate);
     return predicate;
   }
 

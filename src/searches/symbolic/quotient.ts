@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { none, unit } from './diagrams.ts';
 import { NodeDraft } from './node-draft.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
@@ -48,8 +47,7 @@ class Classes {
   }
 
   classOf(value: number): number {
-    this.#firsts[value] ??= getOrMake(
-      this.#byAnswers,
+    this.#firsts[value] ??= this.#byAnswers.getOrInsertComputed(
       this.#readings.map(({ answerFor }) => answerFor(value)).join(),
       () => value,
     );
@@ -116,7 +114,7 @@ export class Quotient {
       if (this.#classesAt(variable.level) === undefined) return false;
       const changes = () =>
         sources.some((all, to) => all?.some((from) => differ(variable, from, to)));
-      return !isExplored || getOrMake(known, operator, changes);
+      return !isExplored || known.getOrInsertComputed(operator, changes);
     };
     return ({ owner, from, to, operators }) => differ(owner, from, to) || operators.some(isNoticed);
   }
@@ -176,7 +174,7 @@ export class Quotient {
       const hasChanged = wanted & 1;
       if (below === none || (relation === relations.identity && hasChanged === 0)) return none;
       if (relation === relations.identity && below === unit) return node;
-      const key = getOrMake(this.#liftKeys, relation, () => diagrams.newKeys());
+      const key = this.#liftKeys.getOrInsertComputed(relation, () => diagrams.newKeys());
       const known = diagrams.cached(key, node, wanted);
       if (known >= 0) return known;
       const classes = this.#classesAt(level);
@@ -257,7 +255,7 @@ export class Quotient {
    * same arguments give the same object.
    */
   answerTo(reading: Reading, side: 0 | 1): Sum {
-    return getOrMake(this.#sums[side], reading, () => this.sumOf([reading], side));
+    return this.#sums[side].getOrInsertComputed(reading, () => this.sumOf([reading], side));
   }
 
   /**

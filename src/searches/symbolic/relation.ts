@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { none, type Diagrams } from './diagrams.ts';
 import { NodeDraft } from './node-draft.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
@@ -166,7 +165,7 @@ export class Relations {
   }
 
   #chain(operator: VariableOperator | undefined, rest: Relation): Relation {
-    return getOrMake(rest.longer, operator, () => {
+    return rest.longer.getOrInsertComputed(operator, () => {
       const chain = this.of();
       chain.branches.push({ operator, to: -1, rest });
       return chain;

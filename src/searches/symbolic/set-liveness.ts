@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import type { AlwaysReachable, LivenessProperty } from '../../protocol/property.ts';
 import { sureStates } from '../../engine/explore/liveness/find-lasso.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
@@ -74,8 +73,7 @@ export class SetLiveness {
     }
     if (property.goal !== undefined) return yield* this.#decideGoal(name, property.goal, atoms[0]!);
     const product = new SetProduct(space, property.violations, atoms);
-    const fair = getOrMake(
-      this.#cycles,
+    const fair = this.#cycles.getOrInsertComputed(
       JSON.stringify(property.fairness),
       () =>
         new FairCycles(space, property.fairness, () => {

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { mayDefineWriter, mayWriteOutside } from '../../engine/functions/side-effects.ts';
@@ -256,7 +255,7 @@ export class SetPredicate {
   }
 
   #readingsOf(key: string, question: SlotQuestion): readonly Reading[] {
-    return getOrMake(this.#questions, key, () => {
+    return this.#questions.getOrInsertComputed(key, () => {
       this.#newQuestions.add(key);
       this.#isTooCoarse = true;
       return this.#manager.encoding
@@ -404,7 +403,7 @@ function numbered(answerFor: SlotQuestion['answerFor']): (value: number) => numb
   const numbers = new Map<string | number, number>();
   const answers: number[] = [];
   return (value) => {
-    answers[value] ??= getOrMake(numbers, answerFor(value), () => numbers.size);
+    answers[value] ??= numbers.getOrInsertComputed(answerFor(value), () => numbers.size);
     return answers[value];
   };
 }

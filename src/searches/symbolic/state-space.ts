@@ -1,4 +1,3 @@
-import { groupedBy } from '../../base/maps.ts';
 import type { FaultlineError } from '../../base/errors.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { Action } from '../../engine/system/action.ts';
@@ -18,7 +17,7 @@ import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /**
  * The bytes of heap for each move (transition rule), transition relation and message that the search has stored.
- * Measured with Node 20, for models with small and with large contexts.
+ * Measured for models with small and with large contexts.
  */
 const bytesPer = { move: 350, relation: 500, message: 6 };
 
@@ -282,7 +281,7 @@ export class StateSpace {
    */
   *#disabling(set: number, moves: readonly SymbolicMove[]): Pausable<number> {
     const { diagrams, relations } = this.manager;
-    const byOwner = groupedBy(moves, ({ owner }) => owner);
+    const byOwner = Map.groupBy(moves, ({ owner }) => owner);
     let left = set;
     // Filtering by the topmost diagram variables first leaves fewer nodes for each later pass. Ticks touch every
     // process's variable, so they come last.

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { strongComponents } from '../../engine/explore/liveness/strong-components.ts';
 import { finish } from '../../engine/explore/pausable.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
@@ -20,7 +19,8 @@ export class ValueGraph {
   /** Builds the graph of each diagram variable that the moves (transition rules) change or read. */
   static ofAll(moves: readonly SymbolicMove[]): ReadonlyMap<Variable, ValueGraph> {
     const graphs = new Map<Variable, ValueGraph>();
-    const graphOf = (variable: Variable) => getOrMake(graphs, variable, () => new ValueGraph());
+    const graphOf = (variable: Variable) =>
+      graphs.getOrInsertComputed(variable, () => new ValueGraph());
     for (const { owner, from, to } of moves) graphOf(owner).#add('owned', from, to);
     for (const { variable, sources } of operatorsOf(moves)) {
       const graph = graphOf(variable);

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 
@@ -103,7 +102,7 @@ function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [n
   for (const [from, sender] of processes.entries()) {
     for (const [to, receiver] of processes.entries()) {
       const roles = JSON.stringify(from === to ? [sender.role] : [sender.role, receiver.role]);
-      getOrMake(byRoles, roles, () => []).push([from, to]);
+      byRoles.getOrInsertComputed(roles, () => []).push([from, to]);
     }
   }
   return [...byRoles.values()]

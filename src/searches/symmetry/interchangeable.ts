@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { allFaultKinds, budgetOf, isInScope, limitOf } from '../../protocol/faults.ts';
 import { durablePart } from '../../protocol/role.ts';
 import { canonical } from '../../protocol/plain-data.ts';
@@ -169,9 +168,11 @@ export class Interchangeability {
   #triggerImage(process: number, trigger: Trigger, exchange: Exchange): Trigger {
     const { names, places } = exchange.permutation;
     const there = places[process]!;
-    return getOrMake(this.#triggers.get(exchange)![there]!, trigger, () =>
-      this.#stateSlots.processes[there]!.triggerLike(triggerWith(trigger, names)),
-    );
+    return this.#triggers
+      .get(exchange)!
+      [there]!.getOrInsertComputed(trigger, () =>
+        this.#stateSlots.processes[there]!.triggerLike(triggerWith(trigger, names)),
+      );
   }
 
   #verifyObsolete(): void {

@@ -4,7 +4,6 @@
  */
 import { allFaultKinds, type FaultKind, type RepairKind } from '../../protocol/faults.ts';
 import type { ProcessId } from '../../protocol/role.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { Phases } from './pace.ts';
 import { pickByWeight, weighKind } from './weights.ts';
 
@@ -212,7 +211,7 @@ function inPhases(random: RandomChoices): Strategy {
   const typeWeights = new Map<string, number>();
   const drawTypeWeight = () => weighKind(messageWeights, random.fraction());
   const weighMessage = ({ type, from, process }: StepOffer) =>
-    getOrMake(typeWeights, type, drawTypeWeight) * phases.weighLink(from!, process);
+    typeWeights.getOrInsertComputed(type, drawTypeWeight) * phases.weighLink(from!, process);
   return (offers) => {
     const messages = offers.list('deliver').map(weighMessage);
     const kind = random.pickKind(offers, (one) => {

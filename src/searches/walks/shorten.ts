@@ -37,7 +37,6 @@ import {
   type Trace,
   type TraceCycle,
 } from '../../engine/verdict/trace.ts';
-import { getOrMake, groupedBy } from '../../base/maps.ts';
 import { clocksAdvance } from '../../engine/verdict/timeless-runs.ts';
 import { longWaitTicks } from '../../engine/system/time/clock-reads.ts';
 import { compileConstraint } from './run-stepper.ts';
@@ -287,7 +286,7 @@ function* withoutLoops(whole: Path, attempt: Attempt, work: Work): Pausable<Path
 
 /** For each distinct state on a path, the positions at which the path visits it, in order. */
 function placesOf(path: readonly Int32Array[]): ReadonlyMap<string, readonly number[]> {
-  return groupedBy([...path.keys()], (place) => slotKey(path[place]!));
+  return Map.groupBy([...path.keys()], (place) => slotKey(path[place]!));
 }
 
 function isTick({ action }: PlannedAction): boolean {
@@ -448,9 +447,8 @@ function replayingFrom(system: System, start: Int32Array, work: Work): Replay {
   const stepsAfter = (path: readonly Int32Array[]) => {
     const slots = path.at(-1)!;
     if (known.size >= knownStatesMax) known.clear();
-    return getOrMake(
-      known,
-      getOrMake(keys, slots, () => slotKey(slots)),
+    return known.getOrInsertComputed(
+      keys.getOrInsertComputed(slots, () => slotKey(slots)),
       () => (isInside(path) ? stepsFrom(system, slotsNow(system, slots), sink) : undefined),
     );
   };

@@ -2,7 +2,6 @@
  * Lists the steps that a conformance test can ask an implementation to take, each with what the chart does in that
  * step.
  */
-import { getOrMake } from '../../base/maps.ts';
 import { modelOf, type Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';
@@ -106,7 +105,9 @@ export class StepEnumerator {
     for (const [slot, process] of system.stateSlots.processes.entries()) {
       if (!this.isTested(process)) continue;
       for (const { local, trigger, step } of listIgnored(system, slot, before[slot]!)) {
-        const action = getOrMake(this.#ignored[slot]!, trigger, () => process.actionOn(trigger));
+        const action = this.#ignored[slot]!.getOrInsertComputed(trigger, () =>
+          process.actionOn(trigger),
+        );
         found.push({ action, id: undefined, slots: before, process, local, step });
       }
     }

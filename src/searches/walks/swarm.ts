@@ -1,5 +1,4 @@
 /** Chooses the steps of the random runs of a conformance test. */
-import { getOrMake } from '../../base/maps.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { roleOf, type Action } from '../../engine/system/action.ts';
 import type { RunStep } from './step-enumerator.ts';
@@ -133,7 +132,7 @@ export class Swarm {
     const type = hashAction.eventInRole(step);
     const isFault = roleOf(action) === 'fault';
     if (id === undefined) return isFault ? Math.min(1, this.#faultWeight) : 1;
-    const weight = getOrMake(this.#weights, type, () => this.#drawWeight(action, type));
+    const weight = this.#weights.getOrInsertComputed(type, () => this.#drawWeight(action, type));
     const isPreferred = action.kind === 'crash' && step.process === this.#victim;
     return this.#pace.weigh(step, isPreferred ? preferredCrash.factor * weight : weight);
   }
@@ -150,5 +149,5 @@ export class Swarm {
 const partHashes = new WeakMap<object, number>();
 
 function hashOnce(part: object, describe: () => string): number {
-  return getOrMake(partHashes, part, () => hashText(describe()));
+  return partHashes.getOrInsertComputed(part, () => hashText(describe()));
 }

@@ -2,7 +2,6 @@
  * How random runs group actions into kinds, give each kind a random weight, and choose by weight. Users save seeds, so
  * the texts that are hashed here, and the ranges of weights that callers pass, must never change.
  */
-import { getOrMake } from '../../base/maps.ts';
 import { hashText } from '../../base/random.ts';
 import { actionType, fullLabelOf, roleOf, type Action } from '../../engine/system/action.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
@@ -91,5 +90,5 @@ function eventText({ action, process }: ProcessStep): string {
 
 function hashing<Step extends { readonly action: Action }>(describe: (step: Step) => string) {
   const known = new WeakMap<Action, number>();
-  return (step: Step) => getOrMake(known, step.action, () => hashText(describe(step)));
+  return (step: Step) => known.getOrInsertComputed(step.action, () => hashText(describe(step)));
 }

@@ -20,7 +20,6 @@ import { limitingBudgets } from '../../protocol/budgets.ts';
 import type { Model } from '../../protocol/model.ts';
 import { membersOf } from '../../protocol/values/object-kinds.ts';
 import { isObject } from '../../protocol/records.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { Unsupported } from './cases.ts';
 import { hasBound, whyNoZones } from './scope.ts';
 import { UnboundedGrowth, GrowingList } from './counter-fields.ts';
@@ -396,9 +395,9 @@ function growingCollection({ known, model }: ZoneRun['steps']): Hindrance | unde
     for (const [key, value] of Object.entries((step.next.snapshot.context ?? {}) as object)) {
       const name = `\`${key}\` of ${'role' in owner ? owner.role : owner.id}`;
       if (isObject(value))
-        getOrMake(sizes, name, () => new Set<number>()).add(
-          value instanceof Map ? value.size : [...membersOf(value)].length,
-        );
+        sizes
+          .getOrInsertComputed(name, () => new Set<number>())
+          .add(value instanceof Map ? value.size : [...membersOf(value)].length);
     }
   }
   const [most] = [...sizes].sort(([, one], [, other]) => other.size - one.size);

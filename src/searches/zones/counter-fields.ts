@@ -2,7 +2,6 @@
  * Decides which numbers in a model's data zones treat as counters, with a variable for each, and which stay ordinary
  * numbers. It also notices lists that keep growing.
  */
-import { getOrMake } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import { Unsupported, type ZoneVariable } from './cases.ts';
 import { timeMin, type Term } from './terms.ts';
@@ -81,7 +80,7 @@ export class Fields {
   }
 
   #field(name: string): Field {
-    return getOrMake(this.#fields, name, () => {
+    return this.#fields.getOrInsertComputed(name, () => {
       const records = { high: -Infinity, low: Infinity, rises: -1, falls: -1 };
       const field: Field = {
         records,

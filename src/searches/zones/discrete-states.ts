@@ -12,7 +12,6 @@ import {
 } from '../../engine/reference/reference-steps.ts';
 import { IntList } from '../../engine/explore/int-list.ts';
 import { partitionText } from '../../engine/system/action.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { ZoneVariable } from './cases.ts';
 import { UnboundedGrowth } from './counter-fields.ts';
 import { Templates, type MessageTemplate } from './templates.ts';
@@ -284,7 +283,7 @@ export class DiscreteStateTable {
   }
 
   #intern<Made extends Omit<DiscretePart, 'id' | 'terms'>>(key: string | number, make: () => Made) {
-    return getOrMake(this.#partsByKey, key, () => {
+    return this.#partsByKey.getOrInsertComputed(key, () => {
       const made = make();
       const id = this.#parts.length;
       if (id === listedIdsMax) throw new UnboundedGrowth('the processes have too many states');

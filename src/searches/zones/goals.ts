@@ -10,7 +10,7 @@ import { stateWhileDown } from '../../engine/reference/reference.ts';
 import { vocabularyOf } from '../../engine/statechart/chart.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
 import { withContext } from '../../engine/xstate.ts';
-import { groupedBy, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 import { countedFaults } from '../../protocol/faults.ts';
 import type { Model, MonitorDeclaration } from '../../protocol/model.ts';
 import { queueIndex } from '../../protocol/server.ts';
@@ -471,7 +471,7 @@ function requireKnown(isKnown: boolean): void {
  * the messages of one queue have a definite order, and other searches list the rest differently.
  */
 function withQueuesReversed(model: Model, state: ReferenceState): ReferenceState {
-  const queues = groupedBy(state.letters, (one) => {
+  const queues = Map.groupBy(state.letters, (one) => {
     const index = queueIndex(model, { ...one, type: one.message.type });
     return index === undefined ? one : `${one.from} ${one.to} ${index}`;
   });

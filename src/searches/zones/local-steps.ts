@@ -11,7 +11,7 @@ import type { LocalState, Timer } from '../../engine/statechart/local-state.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import type { Trigger } from '../../engine/statechart/trigger.ts';
 import { withTick } from '../../engine/system/time/tick-length.ts';
-import { getOrMake, memoize } from '../../base/maps.ts';
+import { memoize } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import type { Model, MonitorDeclaration, ProcessDeclaration } from '../../protocol/model.ts';
 import { canonical } from '../../protocol/plain-data.ts';
@@ -101,13 +101,11 @@ export class SymbolicSteps implements SymbolRules {
 
   step(owner: Owner, state: LocalState | undefined, trigger: Trigger): LocalStep {
     const from = trigger.kind === 'start' ? undefined : state!;
-    const table = getOrMake(
-      this.#tableOf(owner),
+    const table = this.#tableOf(owner).getOrInsertComputed(
       from?.form ?? `start ${this.instrumenter.clock.aheadMs}`,
       () => new Map<string, Cases<OwnedStep>>(),
     );
-    const cases = getOrMake(
-      table,
+    const cases = table.getOrInsertComputed(
       this.#keyOf(trigger),
       () =>
         new Cases(this.terms.decider, () => {
@@ -133,7 +131,7 @@ export class SymbolicSteps implements SymbolRules {
       return trigger.kind === 'timer' ? ` ${trigger.id}` : orderedText(trigger);
     const { input } = trigger;
     const numberOf = (part: unknown) =>
-      getOrMake(this.#inputParts, part, () => this.#inputParts.size);
+      this.#inputParts.getOrInsertComputed(part, () => this.#inputParts.size);
     if (!Object.hasOwn(input ?? {}, 'recovered')) return String(numberOf(input));
     return orderedText(
       Object.entries<unknown>(input as never).map(([key, part]) => [

@@ -9,7 +9,6 @@ import {
 } from '../../engine/reference/reference-steps.ts';
 import { withActorData } from '../../engine/statechart/actor-step.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { Model, MonitorDeclaration, ProcessDeclaration } from '../../protocol/model.ts';
 import { collectionWith } from '../../protocol/values/copies.ts';
 import { isCollection, isDate, isPlain, membersOf } from '../../protocol/values/object-kinds.ts';
@@ -90,12 +89,12 @@ export class Templates {
   }
 
   #idOf(key: string): number {
-    return getOrMake(this.#ids, key, () => this.#ids.size);
+    return this.#ids.getOrInsertComputed(key, () => this.#ids.size);
   }
 
   /** The local state of a process or a monitor, with a variable in place of each time and counter. */
   local(owner: ProcessDeclaration | MonitorDeclaration, state: LocalState): Template<LocalState> {
-    return getOrMake(this.#locals, state, () => {
+    return this.#locals.getOrInsertComputed(state, () => {
       const role = 'role' in owner ? owner.role : owner.id;
       const { toTemplate, variables, terms } = this.#templateMaker(
         `${'role' in owner} ${owner.id}`,
@@ -139,13 +138,13 @@ export class Templates {
 
   /** A message in flight, with a variable in place of each time and counter. */
   message({ from, to, message }: ReferenceMessage): MessageTemplate {
-    return getOrMake(this.#messages, message, () => {
+    return this.#messages.getOrInsertComputed(message, () => {
       const { toTemplate, terms } = this.#templateMaker('message', 'message');
       const template = toTemplate(message, message.type);
       const id = this.#idOf(`message ${from} ${to} ${orderedText(template)}`);
       const queue = queueIndex(this.#model, { type: message.type, from, to });
       const copies: ReturnType<MessageTemplate['copy']>[] = [];
-      const copy = getOrMake(this.#copies, id, () => (index) => {
+      const copy = this.#copies.getOrInsertComputed(id, () => (index) => {
         copies[index] ??= this.#copy({ from, to, message: template }, index);
         return copies[index];
       });
@@ -216,7 +215,7 @@ export class Templates {
       this.#fields.noteSize(field, membersOf(data).length);
       // Constant objects of the user's code are copied, too. Otherwise a state with such a constant and a state with an
       // equal object would count as different.
-      return getOrMake(copies, data, () => {
+      return copies.getOrInsertComputed(data, () => {
         if (isSymbolicDate(data))
           return replaceSymbols(data, (symbol) => replaceByVariable(symbol, field));
         if (isCollection(data)) return collectionWith(data, (part) => toTemplate(part, field));

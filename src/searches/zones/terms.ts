@@ -4,7 +4,6 @@
  * other data. In a string, a placeholder appears as the digits of that number. A `Date` can't hold such a number, so
  * each placeholder also has a reserved date.
  */
-import { getOrMake } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
 import { withParts } from '../../protocol/values/copies.ts';
 import { freezeCollection } from '../../protocol/values/freezing.ts';
@@ -165,7 +164,7 @@ export class Terms {
    * placeholder, and later variables get higher numbers.
    */
   variable(name: string, kind: ZoneVariable['kind'], field: string, rounds?: number): ZoneVariable {
-    return getOrMake(this.#variables, `${name} ${kind} ${field}`, () => {
+    return this.#variables.getOrInsertComputed(`${name} ${kind} ${field}`, () => {
       const plus = { kind, field, symbol: symbolAt(this.#terms.size), rounds };
       this.#terms.set(plus.symbol, { plus, minus: this.zero, offset: 0 });
       return plus;
@@ -175,11 +174,14 @@ export class Terms {
   #symbolOf(term: Term): number {
     const { plus, minus, offset, format } = term;
     if (minus === this.zero && offset === 0 && format === undefined) return plus.symbol;
-    return getOrMake(this.#symbols, `${plus.symbol} ${minus.symbol} ${offset} ${format}`, () => {
-      const symbol = symbolAt(this.#terms.size);
-      this.#terms.set(symbol, term);
-      return symbol;
-    });
+    return this.#symbols.getOrInsertComputed(
+      `${plus.symbol} ${minus.symbol} ${offset} ${format}`,
+      () => {
+        const symbol = symbolAt(this.#terms.size);
+        this.#terms.set(symbol, term);
+        return symbol;
+      },
+    );
   }
 
   /**
@@ -381,7 +383,8 @@ export class Terms {
     const copies = new Map<object, unknown>();
     const fill = (data: unknown): unknown => {
       if (!isObject(data)) return replaceSymbols(data, valueOf);
-      if (isSymbolicDate(data)) return getOrMake(copies, data, () => replaceSymbols(data, valueOf));
+      if (isSymbolicDate(data))
+        return copies.getOrInsertComputed(data, () => replaceSymbols(data, valueOf));
       return isCollection(data) || isPlain(data) ? withParts(data, fill, copies) : data;
     };
     return fill as <Data>(data: Data) => Data;

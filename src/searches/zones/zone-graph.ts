@@ -12,7 +12,6 @@ import {
 } from '../../engine/reference/reference-steps.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import { roleOf, type Action } from '../../engine/system/action.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { canFail } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { noticesRestarts } from '../../protocol/server.ts';
@@ -201,9 +200,9 @@ export class ZoneGraph {
     }
     for (const { effect, target } of this.#mayStopTime ? found.edges : [])
       if (holdsTimeUp(effect, parts))
-        getOrMake(this.#instantTargets, discrete.id, () => new Set()).add(target.id);
+        this.#instantTargets.getOrInsertComputed(discrete.id, () => new Set()).add(target.id);
     for (const { target } of this.#steps.model.budgets ? found.edges : [])
-      getOrMake(this.#successors, discrete, () => new Set()).add(target);
+      this.#successors.getOrInsertComputed(discrete, () => new Set()).add(target);
     this.edgeCount += found.edges.length;
     return found;
   }

@@ -8,7 +8,6 @@ import { timeReadersAfter } from '../../engine/verdict/timeless-end.ts';
 import { actionType, type Action } from '../../engine/system/action.ts';
 import { livenessTermsOf, type FairProperty } from '../../engine/verdict/property-kinds.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness, type LivenessProperty, type StatePredicate } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
@@ -350,8 +349,7 @@ export class ZoneRun {
     // Each walk favors other kinds of steps, so that it gets far in one direction.
     const weights = new Map<string, number>();
     const weightOf = ({ effect: { action, role } }: ZoneEdge) =>
-      getOrMake(
-        weights,
+      weights.getOrInsertComputed(
         typeof action === 'number' ? '' : actionType(action),
         () => weighKind(kindWeights, random.fraction()) / (role === 'fault' ? faultRarity : 1),
       );
@@ -539,7 +537,7 @@ export class ZoneRun {
   #noteTrace(name: string, trace: Trace | undefined): void {
     if (trace === undefined) return;
     if (this.#restsOnSamples(name, trace))
-      return void getOrMake(this.unconfirmed, name, () => trace);
+      return void this.unconfirmed.getOrInsertComputed(name, () => trace);
     this.traces.set(name, trace);
     this.open.delete(name);
   }

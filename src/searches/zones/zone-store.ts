@@ -4,7 +4,6 @@
  * Source: Daws & Tripakis, "Model checking of real-time reachability properties using abstractions", 1998.
  */
 import { IntList } from '../../engine/explore/int-list.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { ZoneVariable } from './cases.ts';
 import { IdLists } from './id-lists.ts';
 import type { SymbolicSteps } from './local-steps.ts';
@@ -273,7 +272,9 @@ export class ZoneStore {
    */
   nodeAround(discrete: DiscreteState, zone: Zone): ZoneNode | undefined {
     const index = this.#indexAround(discrete, zone);
-    return index === 0 ? undefined : getOrMake(this.#handedOut, index, () => this.nodeAt(index));
+    return index === 0
+      ? undefined
+      : this.#handedOut.getOrInsertComputed(index, () => this.nodeAt(index));
   }
 
   #indexAround({ id }: DiscreteState, zone: Zone): number {
@@ -300,7 +301,7 @@ export class ZoneStore {
     const isHull = this.#precision === 'hull' || this.#precision === 'ordered';
     let zone = this.#precision === 'exact' ? reached : this.#extrapolated(discrete, reached);
     const group = isHull
-      ? getOrMake(this.#groups, this.#groupOf(discrete, zone), () => this.#groups.size)
+      ? this.#groups.getOrInsertComputed(this.#groupOf(discrete, zone), () => this.#groups.size)
       : 0;
     let merged = 0;
     this.#lastRaises = 0;

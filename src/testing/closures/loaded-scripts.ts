@@ -11,7 +11,6 @@ import {
   type IsUsers,
   type OuterState,
 } from './outer-state.ts';
-import { groupedBy } from '../../base/maps.ts';
 import { findRandomAtLoad } from '../../engine/functions/random-at-load.ts';
 import { isNative } from '../../engine/functions/function-source.ts';
 import { hidesWrites } from '../../engine/functions/side-effects.ts';
@@ -74,7 +73,7 @@ function watchPackages({ functions }: OuterState, scriptOf: ScriptOf): () => rea
   };
   const nameOf = (code: object) =>
     functions.get(code) ?? ((code as () => void).name || 'a package');
-  const watched = [...groupedBy([...functions.keys()].filter(isOfPackage), nameOf)].map(
+  const watched = [...Map.groupBy([...functions.keys()].filter(isOfPackage), nameOf)].map(
     ([name, some]) => {
       const read = () => readStateAround(some, isOfPackage, packageFunctionsMax);
       return { name, read, before: read() };

@@ -1,5 +1,4 @@
 import { types } from 'node:util';
-import { getOrMake } from '../../base/maps.ts';
 import { isNative, keyOf, parseFunction } from '../../engine/functions/function-source.ts';
 import {
   coverageTables,
@@ -167,7 +166,7 @@ class OuterReader implements OuterState {
   }
 
   #note(name: string, value: unknown): void {
-    getOrMake(this.values, name, () => []).push(this.textOf(value, name));
+    this.values.getOrInsertComputed(name, () => []).push(this.textOf(value, name));
   }
 
   textOf(value: unknown, name: string): string {

@@ -2,7 +2,6 @@ import { setImmediate } from 'node:timers/promises';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { partsOf } from '../../engine/statechart/parts.ts';
 import { faultOf, type Action } from '../../engine/system/action.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { isInherent } from '../../protocol/chosen-faults.ts';
 import { allFaultKinds, faultKinds, type FaultKind } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
@@ -79,8 +78,8 @@ export class ConformanceTest {
   drive(declaration: ProcessDeclaration): DrivenProcess {
     // A live actor also depends on the stimuli of its size.
     const key = this.#implementation === undefined ? declaration : declaration.chart;
-    const byId = getOrMake(this.#byChart, key, () => new Map<string, DrivenProcess>());
-    return getOrMake(byId, declaration.id, () => {
+    const byId = this.#byChart.getOrInsertComputed(key, () => new Map<string, DrivenProcess>());
+    return byId.getOrInsertComputed(declaration.id, () => {
       const driven = new DrivenProcess(declaration, this.#implementation, this.#scope);
       this.driven.push(driven);
       return driven;
@@ -148,7 +147,7 @@ export class ConformanceTest {
 
   /** Notes the transitions of a step that an implementation takes. */
   noteStep({ role }: Pick<ProcessDeclaration, 'role'>, { visited }: LocalStep): void {
-    const taken = getOrMake(this.#taken, role, () => new Set<string>());
+    const taken = this.#taken.getOrInsertComputed(role, () => new Set<string>());
     for (const { kind, name } of visited) if (kind === 'transition') taken.add(name);
   }
 

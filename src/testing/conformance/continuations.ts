@@ -1,6 +1,5 @@
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
-import { getOrMake, groupedBy } from '../../base/maps.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import { durablePart } from '../../protocol/role.ts';
@@ -58,7 +57,7 @@ export class Continuations {
       2 * Number(step.emitted.length === 0) + Number(from === to);
     this.#graph = graph;
     this.#model = model;
-    this.#leaving = groupedBy(
+    this.#leaving = Map.groupBy(
       [...arrows, ...ignored].sort((one, other) => rank(one) - rank(other)),
       ({ from }) => from,
     );
@@ -115,7 +114,7 @@ export class Continuations {
       }
       return own.length > 1 ? [own] : [];
     };
-    return getOrMake(this.#sequels, place, () => {
+    return this.#sequels.getOrInsertComputed(place, () => {
       const exits = this.#listExits(place).map((exit) => [exit]);
       return exits.length === 0 ? [[]] : [...exits, ...this.#telltales.flatMap(follow)];
     });
@@ -151,7 +150,7 @@ export class Continuations {
 
   /** A shortest way that leaves a place, and ends with an output. Empty if none is near. */
   #findOutput(start: number): readonly Arrow[] {
-    return getOrMake(this.#toOutput, start, () => {
+    return this.#toOutput.getOrInsertComputed(start, () => {
       const tree = searchTree(start, (place) => this.#listExits(place), placesMax);
       for (const place of tree.keys()) {
         const output = this.#listExits(place).find(

@@ -1,6 +1,5 @@
 import { SpecError } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../base/errors.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ConformanceError } from './outcomes.ts';
 import { ConformanceRunner, idleStepsMax } from './compared-runs.ts';
@@ -55,8 +54,7 @@ export class LargerRuns {
   async #run(model: Model, draw: () => number): Promise<void> {
     const { stepsMax, faultWeight } = this.#limits;
     const settings = { faultWeight, skipsProperties: true };
-    const runner = getOrMake(
-      this.#runners,
+    const runner = this.#runners.getOrInsertComputed(
       model,
       () => new ConformanceRunner(this.#test, model, settings),
     );

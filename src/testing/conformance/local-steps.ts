@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { Successors } from '../../engine/explore/transition-system.ts';
 import { unreachable } from '../../base/errors.ts';
 import { isMessageFault } from '../../protocol/faults.ts';
@@ -125,8 +124,7 @@ export function localSteps(
     for (const value of values) {
       tell();
       for (const { local, trigger, step } of listIgnored(run.system, slot, value)) {
-        const triggers = getOrMake(
-          seen,
+        const triggers = seen.getOrInsertComputed(
           stateSlots.pair(slot, value).local,
           () => new Set<Trigger>(),
         );

@@ -2,7 +2,6 @@ import { removeSteps } from '../../searches/walks/shrink-run.ts';
 import type { Stepper } from '../../engine/statechart/chart-stepper.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { partsOf } from '../../engine/statechart/parts.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import { drawFraction } from '../../base/random.ts';
@@ -112,7 +111,7 @@ export class LocalWalks {
       this.#steppers.clear();
       this.#charts.clear();
     }
-    const charts = getOrMake(this.#charts, model, () =>
+    const charts = this.#charts.getOrInsertComputed(model, () =>
       model.processes.map((process) => new LoneChart(process, this.#steppers)),
     );
     return new LooseRun(model, charts, initial);

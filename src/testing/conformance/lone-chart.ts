@@ -7,7 +7,6 @@ import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import type { Trigger } from '../../engine/statechart/trigger.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import { FaultlineError } from '../../base/errors.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { canFail, limitOf } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
@@ -27,10 +26,9 @@ export class LoneChart {
     const { id, role, chart } = declaration;
     this.declaration = declaration;
     this.vocabulary = vocabularyOf(chart, role);
-    this.#stepper = getOrMake(steppers, chart, () => stepperOf(chart, { name: role })).as(
-      id,
-      declaration,
-    );
+    this.#stepper = steppers
+      .getOrInsertComputed(chart, () => stepperOf(chart, { name: role }))
+      .as(id, declaration);
   }
 
   /** Undefined for a crash, for a timer that isn't running, and if the chart throws: it was not written for this step. */
@@ -51,12 +49,11 @@ export class LoneChart {
     key: unknown,
   ): LocalStep | undefined {
     if (now !== undefined) return this.take(from, cause, now);
-    const steps = getOrMake(
-      this.#known,
+    const steps = this.#known.getOrInsertComputed(
       from?.form,
       () => new Map<unknown, LocalStep | undefined>(),
     );
-    return getOrMake(steps, key, () => this.take(from, cause, now));
+    return steps.getOrInsertComputed(key, () => this.take(from, cause, now));
   }
 
   #findTrigger(from: LocalState | undefined, cause: Cause): Trigger | undefined {

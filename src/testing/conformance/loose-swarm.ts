@@ -1,6 +1,5 @@
 /** Chooses the actions of the local walks of a conformance test. */
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { drawFraction, hashText } from '../../base/random.ts';
 import { pickByWeight, weighKind, type WeightRange } from '../../searches/walks/weights.ts';
@@ -88,7 +87,7 @@ export class LooseSwarm {
     this.#changed = process?.state?.key === before ? undefined : process;
     if (this.#changed !== undefined) this.#idle.delete(this.#changed.id);
     else if (action?.kind === 'stimulus' || action?.kind === 'timeout') {
-      getOrMake(this.#idle, action.process, () => new Set<string>()).add(nameOf(action));
+      this.#idle.getOrInsertComputed(action.process, () => new Set<string>()).add(nameOf(action));
     }
     return step;
   }
@@ -106,7 +105,9 @@ export class LooseSwarm {
 
   /** A number from 0 to 1 that stays the same throughout the run. */
   #draw(name: string): number {
-    return getOrMake(this.#fractions, name, () => drawFraction(this.#seed, hashText(name)));
+    return this.#fractions.getOrInsertComputed(name, () =>
+      drawFraction(this.#seed, hashText(name)),
+    );
   }
 
   #isFaultDue(share: number, fraction: number): boolean {

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
 import { isAlike, jsonData } from '../../protocol/plain-data.ts';
 import { addToMessage } from './implementation.ts';
@@ -75,7 +74,7 @@ export function pathTests(
   const types = new Map<ExpectedStep, string>();
   const eventOf = (step: ExpectedStep) => {
     onStep();
-    return { type: getOrMake(types, step, () => `step ${types.size}`) };
+    return { type: types.getOrInsertComputed(step, () => `step ${types.size}`) };
   };
   const statePaths = paths.map((steps): StatePath => ({
     state: steps.at(-1)!,

@@ -1,4 +1,4 @@
-import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
+import { AsyncResource } from 'node:async_hooks';
 import { realTime } from '../races/activity.ts';
 import {
   catchInMicrotask,
@@ -49,8 +49,6 @@ const scopeType = 'FaultlineScope';
 export class EventLoop {
   /** Whether the program has ever made a promise or a callback. If not, its steps needn't wait for Node's event loop. */
   isAsync = false;
-  /** Whether the program may use `AsyncLocalStorage`. From Node 24 on, the sandbox can't tell. */
-  usesStorage = !('_enable' in AsyncLocalStorage.prototype);
   readonly #program: SandboxedCode;
   /** The running timers, in the order in which they were started. */
   readonly #timers = new Set<ProgramTimer>();
@@ -109,7 +107,6 @@ export class EventLoop {
 
   /** Binds a callback to the current stores of `AsyncLocalStorage`, because Faultline will run it in place of Node. */
   keepStores(callback: () => void): () => void {
-    if (!this.usesStorage) return callback;
     const scope = new AsyncResource(scopeType, { requireManualDestroy: true });
     return () => scope.runInAsyncScope(callback);
   }

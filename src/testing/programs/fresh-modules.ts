@@ -9,7 +9,6 @@ import {
 import { dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Esbuild from '#esbuild';
-import { getOrMake } from '../../base/maps.ts';
 import { ownFolder } from '../../base/package-files.ts';
 import { stackFrames } from '../../base/portable.ts';
 import { decodeText } from '../../report/decode-text.ts';
@@ -153,7 +152,7 @@ const loadEsbuild = () => ownRequire('#esbuild') as typeof Esbuild;
 
 /** Fills a cache. That is no part of the program's step, and may take longer than one. */
 function prepare<Value>(cache: Map<string, Value>, key: string, make: () => Value): Value {
-  return getOrMake(cache, key, () => {
+  return cache.getOrInsertComputed(key, () => {
     countOpenSteps(-1);
     try {
       return runAs(null, make);

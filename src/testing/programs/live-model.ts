@@ -1,6 +1,5 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { stepperOf, type Stepper } from '../../engine/statechart/chart-stepper.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { partitionsOf, type Partition } from '../../protocol/faults.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import { monitorRules } from '../../protocol/observer.ts';
@@ -47,7 +46,7 @@ export class LiveModel extends Supervisor {
 
   /** Computes the steps of a chart. */
   stepperFor(declaration: ProcessDeclaration): Stepper {
-    return getOrMake(this.#steppers, declaration, () => {
+    return this.#steppers.getOrInsertComputed(declaration, () => {
       const { id, chart } = declaration;
       const rechecks = this.#runCount >= runsPerTable && { recheckFirst: 0 };
       const stepper = stepperOf(chart, { name: id, ...rechecks });

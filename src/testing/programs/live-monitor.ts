@@ -7,7 +7,6 @@ import { explain, selfOf } from '../../engine/statechart/sandbox.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import { monitorStart } from '../../engine/system/monitor-table.ts';
 import { actionTypes, withContext } from '../../engine/xstate.ts';
-import { getOrMake } from '../../base/maps.ts';
 import type { History } from '../../protocol/history.ts';
 import {
   checkedReport,
@@ -72,7 +71,9 @@ export class LiveMonitor {
   /** The monitor after an observation. It stays in a violation, even in one that it would only pass. */
   hear(before: MonitorMoment, event: EventData, budget: SearchBudget): MonitorMoment {
     const { id, snapshot, phase } = before;
-    const isHeard = getOrMake(this.#isHeard, event.type, () => hears(this.#chart, event.type));
+    const isHeard = this.#isHeard.getOrInsertComputed(event.type, () =>
+      hears(this.#chart, event.type),
+    );
     if (!isHeard || snapshot.status !== 'active' || snapshot.hasTag('violation')) return before;
     let passed: readonly Snapshot[];
     try {

@@ -4,7 +4,6 @@ import { FaultlineError } from '../../base/errors.ts';
 import { requireRoleNames } from '../../engine/system/declared-names.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { expectedOf } from '../../engine/verdict/verdict.ts';
-import { getOrMake } from '../../base/maps.ts';
 import { allFaultKinds, faultCounts, type FaultKind } from '../../protocol/faults.ts';
 import { declaredOf, type Model } from '../../protocol/model.ts';
 import { quickWorkMax } from '../../protocol/order-search.ts';
@@ -193,13 +192,13 @@ export class LiveWalk {
     for (const name of undecided) this.#undecided.add(name);
     for (const { id, whyUnknown } of run.judge.monitors) {
       if (whyUnknown !== undefined && run.options.sought.includes(id))
-        getOrMake(this.#givenUp, id, () => whyUnknown);
+        this.#givenUp.getOrInsertComputed(id, () => whyUnknown);
     }
     for (const name of judged) addTo(this.#judged, name, 1);
     for (const kind of allFaultKinds) addTo(this.#faults, kind, run.faults[kind] ?? 0);
     for (const { kind, offer } of run.steps) {
       if (kind === 'stimulus') totals.stimuli += 1;
-      getOrMake(this.#actions, kind, () => new Set()).add(offer.channel);
+      this.#actions.getOrInsertComputed(kind, () => new Set()).add(offer.channel);
     }
     await this.#mayGoOn();
   }

@@ -9,7 +9,6 @@ import {
 } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import { stepsThrough, type Trace } from '../../engine/verdict/trace.ts';
-import { groupedBy } from '../../base/maps.ts';
 import { startTime, timeText } from '../../protocol/clock-time.ts';
 import { monitorRules } from '../../protocol/observer.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
@@ -236,7 +235,7 @@ function observationText({ from, ...event }: EventData): string {
 /** How far the drift of all steps has put each clock off. */
 function describeDrift({ steps }: LiveRun): readonly string[] {
   const drifts = steps.filter(({ kind }) => kind === 'drift');
-  const texts = [...groupedBy(drifts, ({ offer }) => offer.process)].flatMap(([process, own]) => {
+  const texts = [...Map.groupBy(drifts, ({ offer }) => offer.process)].flatMap(([process, own]) => {
     const ms = own.reduce((sum, { offer, amount }) => sum + Number(offer.type) * amount, 0);
     const side = ms > 0 ? 'ahead of' : 'behind';
     return ms === 0 ? [] : `the clock of ${process} is ${Math.abs(ms)} ms ${side} the true time`;

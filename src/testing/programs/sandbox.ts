@@ -1,4 +1,4 @@
-import { AsyncLocalStorage, createHook } from 'node:async_hooks';
+import { createHook } from 'node:async_hooks';
 import childProcess, { ChildProcess } from 'node:child_process';
 import dgram from 'node:dgram';
 import { Server, Socket } from 'node:net';
@@ -20,7 +20,6 @@ import {
   type OwnedResource,
   type Override,
 } from './globals.ts';
-import type { SandboxedCode } from './sandboxed-code.ts';
 import { startWatchdog } from './watchdog.ts';
 
 /** Node's timers, even if the test has faked them since. */
@@ -54,12 +53,7 @@ export function openSandbox(): () => void {
     requireRealTimers();
     undo = [
       wrapSources(),
-      wrapFunctions([
-        ...timerOverrides(),
-        ...consoleOverrides(),
-        ...outsideOverrides,
-        storageOverride,
-      ]),
+      wrapFunctions([...timerOverrides(), ...consoleOverrides(), ...outsideOverrides]),
       controlDate(programClock, RealDate),
       controlTimeOrigin(),
       followResources(),
@@ -149,26 +143,6 @@ function timerOverrides(): readonly Override[] {
     [AbortSignal, 'timeout', (program, given, real) => program.loop.keepSignal(real(...given))],
   ];
 }
-
-/** The programs that use each `AsyncLocalStorage`, if a program was the first to use it. */
-const storageUsers = new WeakMap<object, Set<SandboxedCode>>();
-
-/** Before version 24, Node copies each enabled storage to each new promise. So a storage is disabled with its last program. */
-const storageOverride: Override = [
-  AsyncLocalStorage.prototype,
-  '_enable',
-  (program, _, real, self) => {
-    const storage = self as AsyncLocalStorage<unknown> & { readonly enabled: boolean };
-    program.loop.usesStorage = true;
-    if (!storage.enabled) storageUsers.set(storage, new Set());
-    const users = storageUsers.get(storage);
-    if (users?.has(program) === false) {
-      users.add(program);
-      program.cleanups.push(() => users.delete(program) && users.size === 0 && storage.disable());
-    }
-    return real();
-  },
-];
 
 /** Thousands of runs would bury the result. A test runner's console also uses timers, which must be real. */
 function consoleOverrides(): readonly Override[] {

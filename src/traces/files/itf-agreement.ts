@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import type { FaultCounts, View } from '../../protocol/view.ts';
 import { stateText } from '../../engine/statechart/chart.ts';
@@ -324,7 +323,7 @@ export class ModelStates {
 
   /** The successors of a state, with their actions. */
   after({ slots, key }: KeyedState) {
-    return getOrMake(this.#successors, key, () =>
+    return this.#successors.getOrInsertComputed(key, () =>
       successorsOf(this.#system, slots).map((next) => {
         return { action: next.action, state: keyed(next.slots) };
       }),
@@ -347,12 +346,11 @@ export class ModelStates {
   #ofProcess(state: KeyedState, agreement: ProcessAgreement): readonly ItfDifference[] {
     const { at, differences } = agreement;
     const { local } = this.#system.stateSlots.pair(at, state.slots[at] as number);
-    const byLocal = getOrMake(
-      this.#byLocal,
+    const byLocal = this.#byLocal.getOrInsertComputed(
       agreement,
       () => new Map<number, readonly ItfDifference[]>(),
     );
-    return getOrMake(byLocal, local, () => {
+    return byLocal.getOrInsertComputed(local, () => {
       return differences(stateRecord(this.#system, state.slots).processes[at]!);
     });
   }

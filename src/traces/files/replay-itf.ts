@@ -210,7 +210,7 @@ class Matcher {
     for (let index = 1; index < agreements.length; index += 1) {
       matches = this.#agreeing(this.#around(matches, index), index);
     }
-    const sorted = [...matches].sort(compareStops);
+    const sorted = matches.toSorted(compareStops);
     if (loop === undefined) return wayTo(sorted[0] as Stop, undefined);
     for (const match of sorted) {
       const way = this.#closed(match, loop);

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../base/maps.ts';
 import { Successors } from '../../engine/explore/transition-system.ts';
 import { modelOf, type Model, type ModelChoices } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
@@ -176,7 +175,7 @@ function edgesOf(run: SearchRun, slots: readonly Int32Array[]): readonly GraphEd
 function labelDistinctly(actions: ReadonlySet<Action>): ReadonlyMap<Action, string> {
   const meanings = new Map<string, Set<string>>();
   for (const action of actions) {
-    getOrMake(meanings, labelOf(action), () => new Set<string>()).add(fullLabelOf(action));
+    meanings.getOrInsertComputed(labelOf(action), () => new Set<string>()).add(fullLabelOf(action));
   }
   return new Map(
     [...actions].map((action) => {

@@ -1,7 +1,6 @@
 import type { SyntaxNode, Tree } from '@lezer/common';
 import { parser } from '@lezer/javascript';
 import { unnamed } from '../../../engine/statechart/chart.ts';
-import { getOrMake } from '../../../base/maps.ts';
 import type { AuthorNotes } from '../../../check/machine/description.ts';
 import type { WrittenFunction } from '../../../check/machine/inline-code.ts';
 import type { CommentedChart } from '../../../check/machine/state-comments.ts';
@@ -56,7 +55,7 @@ export function writtenBody(
   hasJsx: boolean,
   position: number,
 ): WrittenFunction | undefined {
-  const tree = getOrMake(trees, source, () => syntaxOf(source, hasJsx));
+  const tree = trees.getOrInsertComputed(source, () => syntaxOf(source, hasJsx));
   let node: SyntaxNode | null = tree.resolveInner(position, 1);
   while (node !== null && !isFunction(node)) node = node.parent;
   if (node === null) return undefined;

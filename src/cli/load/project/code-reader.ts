@@ -1,4 +1,3 @@
-import { getOrMake } from '../../../base/maps.ts';
 import type { CodeReader } from '../../../check/machine/description.ts';
 import type { WrittenFunction } from '../../../check/machine/inline-code.ts';
 import { closureVariable } from '../../../engine/functions/function-internals.ts';
@@ -18,7 +17,7 @@ export const importedCodeReader: CodeReader = {
       (holder, field) => (holder as Readonly<Record<string, unknown>> | undefined)?.[field],
       closureVariable(code, name),
     );
-    return isCalled ? getOrMake(machinesMade, value, () => madeOf(value, {})) : value;
+    return isCalled ? machinesMade.getOrInsertComputed(value, () => madeOf(value, {})) : value;
   },
 };
 

@@ -5,7 +5,6 @@ import type {
   DeclaredField,
   DeclaredTypes,
 } from '../../../check/machine/declared-types.ts';
-import { groupedBy } from '../../../base/maps.ts';
 import type { MachineTypes, ValueType } from '../../../protocol/machine.ts';
 import { docCommentBefore } from './doc-comment.ts';
 import type { TypesQuery } from './read-types.ts';
@@ -72,7 +71,7 @@ export class TypeReader {
     visit(source);
     const machines = new Set(found.filter((type) => this.#isMachine(type)));
     // A line doesn't say which of several machines is meant.
-    const kinds = groupedBy([...machines], (type) => this.#argument(type, 'TEvent'));
+    const kinds = Map.groupBy([...machines], (type) => this.#argument(type, 'TEvent'));
     return kinds.size === 1 ? [...machines][0] : undefined;
   }
 
@@ -123,7 +122,7 @@ export class TypeReader {
         name.isStringLiteral() ? [{ name: name.value, member }] : [],
       ),
     );
-    const groups = [...groupedBy(named, ({ name }) => name)];
+    const groups = [...Map.groupBy(named, ({ name }) => name)];
     return new Map(groups.map(([name, same]) => [name, same.map(({ member }) => member)]));
   }
 

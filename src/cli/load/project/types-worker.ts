@@ -6,7 +6,6 @@ import { json } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type TypeScript from 'typescript';
 import type { DeclaredTypes } from '../../../check/machine/declared-types.ts';
-import { groupedBy } from '../../../base/maps.ts';
 import { endAtOnce } from '../../exit.ts';
 import type { TypesQuery } from './read-types.ts';
 import { TypeReader, type Compiler } from './type-reader.ts';
@@ -22,7 +21,7 @@ const parsedFiles = new Map<string, TypeScript.SourceFile | undefined>();
 
 const queries = (await json(process.stdin)) as readonly TypesQuery[];
 const answers = new Map<TypesQuery, DeclaredTypes>();
-for (const [compiler, same] of groupedBy(queries, ({ file }) => findCompiler(file))) {
+for (const [compiler, same] of Map.groupBy(queries, ({ file }) => findCompiler(file))) {
   try {
     if ('whyUnknown' in compiler) for (const query of same) answers.set(query, compiler);
     else answerAll(compiler, same);
@@ -68,7 +67,7 @@ function findCompiler(file: string): Compiler | DeclaredTypes {
 }
 
 function answerAll(ts: Compiler, all: readonly TypesQuery[]): void {
-  for (const [config, same] of groupedBy(all, ({ file }) => findConfig(ts, file))) {
+  for (const [config, same] of Map.groupBy(all, ({ file }) => findConfig(ts, file))) {
     const files = same.map(({ file }) => file);
     const reader = new TypeReader(ts, makeProgram(ts, files, config));
     for (const query of same) answers.set(query, reader.read(query));

@@ -1,4 +1,3 @@
-import { groupedBy } from '../../../base/maps.ts';
 import type { Pausable } from '../../explore/pausable.ts';
 import type { SlotQuestion } from '../decision-tree.ts';
 import { Merging } from './merging.ts';
@@ -108,7 +107,10 @@ export class ConstantTrials {
     ];
     const { tuples } = this.#stateSlots.values;
     const forms = new Map(
-      varying.map(({ key, values }) => [key, groupedBy(values, (one) => tuples.canonicalOf(one))]),
+      varying.map(({ key, values }) => [
+        key,
+        Map.groupBy(values, (one) => tuples.canonicalOf(one)),
+      ]),
     );
     // A source is the key of a question, and then the side of the step.
     const formsAt = (number: number, source: string | number) =>
@@ -158,7 +160,7 @@ export class ConstantTrials {
 
   #byData(constants: readonly number[]): readonly (readonly number[])[] {
     const { tuples } = this.#stateSlots.values;
-    return [...groupedBy(constants, (one) => tuples.canonicalOf(one)).values()];
+    return [...Map.groupBy(constants, (one) => tuples.canonicalOf(one)).values()];
   }
 
   #unified(number: number, constants: readonly number[]): number {

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../../base/maps.ts';
 import { noteOf } from '../../../protocol/values/notes.ts';
 import { entriesIn, Kind, Trait, type Tuples } from '../../../protocol/values/tuples.ts';
 
@@ -33,7 +32,7 @@ export class FoundOrders {
 
   /** The orders of the values that are equal to this one, as indices into its own keys or entries. Its own comes first. */
   ordersOf(value: number): readonly (readonly number[])[] {
-    return getOrMake(this.#orders, value, () => {
+    return this.#orders.getOrInsertComputed(value, () => {
       const own = this.#keysOf(value);
       const orders = [value, ...this.#equalTo(value)].map((other) => {
         const left: (string | number | undefined)[] = [...own];
@@ -63,7 +62,7 @@ export class FoundOrders {
       isFound[number] = 1;
       const first = tuples.canonicalOf(number);
       if (first !== number && tuples.kindOf(number) !== Kind.list)
-        getOrMake(this.#variants, first, () => []).push(number);
+        this.#variants.getOrInsertComputed(first, () => []).push(number);
       for (let at = tuples.lengthOf(number) - 1; at >= 0; at -= 1) visit(tuples.partOf(number, at));
     };
     for (const root of roots) visit(root);

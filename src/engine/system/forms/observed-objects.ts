@@ -1,5 +1,4 @@
 import { FaultlineError } from '../../../base/errors.ts';
-import { groupedBy } from '../../../base/maps.ts';
 import type { MonitorDeclaration } from '../../../protocol/model.ts';
 import { monitorRules } from '../../../protocol/observer.ts';
 import { frozenCopy } from '../../../protocol/values/copies.ts';
@@ -32,7 +31,7 @@ export function requireNoIdentity(
   const fields = Object.entries(event).filter(([, field]) => isObject(field));
   if (fields.length === 0 || monitorRules.get(chart.config)?.kind === 'history') return;
   const objects = [...objectsIn(from.snapshot.context)].filter((one) => !isConstant(one));
-  const stored = groupedBy(objects, (object) => noteOf(object)?.number);
+  const stored = Map.groupBy(objects, (object) => noteOf(object)?.number);
   for (let turn = 0; turn < equalsMax; turn += 1) {
     let repeated: string | undefined;
     const changed = fields.map(([key, field]) => {

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../../base/maps.ts';
 import { hasClocks, type ProcessDeclaration } from '../../../protocol/model.ts';
 import { durablePart, emptyDisk } from '../../../protocol/role.ts';
 import { requireJson } from '../../../protocol/plain-data.ts';
@@ -106,8 +105,7 @@ export class ProcessForms {
     const clocks = this.#restartClocks();
     for (const durable of this.#recovered.all) {
       if (durable.length === 1) continue;
-      const compared = getOrMake(
-        this.#restartsCompared,
+      const compared = this.#restartsCompared.getOrInsertComputed(
         durable[0]!,
         () => new Map<number, number[]>(),
       );
@@ -116,7 +114,7 @@ export class ProcessForms {
         yield {
           stateCount: () => 1,
           eventCount: () => durable.length,
-          counts: getOrMake(compared, shown, () => []),
+          counts: compared.getOrInsertComputed(shown, () => []),
           take: (_, at) =>
             this.#textNow(
               this.#chartSteps.restartStep(durable[at]!.recovered, condition, this.#stepper.once)
@@ -163,7 +161,7 @@ export class ProcessForms {
   #durable(recovered: Context): Recovered {
     const key = this.requireJson(recovered);
     const form = `=${JSON.stringify(recovered)}`;
-    return getOrMake(this.#durables, form, () => ({ recovered, key, form }));
+    return this.#durables.getOrInsertComputed(form, () => ({ recovered, key, form }));
   }
 
   /** The canonical text of a durable context. Throws `FL202` unless JSON keeps it. */

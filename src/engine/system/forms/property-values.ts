@@ -1,4 +1,3 @@
-import { getOrMake } from '../../../base/maps.ts';
 import { canonical, compareTexts } from '../../../protocol/plain-data.ts';
 import { frozenCopy } from '../../../protocol/values/copies.ts';
 import { SharedValues } from '../../../protocol/values/shared-values.ts';
@@ -208,7 +207,7 @@ export class PropertyValues {
   }
 
   readonly #textOf = (number: number): string =>
-    getOrMake(this.#texts, number, () =>
+    this.#texts.getOrInsertComputed(number, () =>
       canonical(this.#shared.valueOf(number), anything.where(0), 'any'),
     );
 }

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../../base/maps.ts';
 import { areSameItems } from '../../../protocol/plain-data.ts';
 import type { Copies } from '../../../protocol/values/copies.ts';
 import { membersOf, objectsIn } from '../../../protocol/values/object-kinds.ts';
@@ -78,7 +77,7 @@ export class ShownConstants {
     const visit = (number: number, owner: number): void => {
       if (number < 0 || tuples.kindOf(number) === Kind.keys) return;
       if (tuples.kindOf(number) === Kind.constant) return visit(tuples.partOf(number, 0), number);
-      getOrMake(owners, tuples.canonicalOf(number), () => new Set()).add(owner);
+      owners.getOrInsertComputed(tuples.canonicalOf(number), () => new Set()).add(owner);
       for (const part of tuples.partsOf(number)) visit(part, owner);
     };
     for (const value of new Set(values)) visit(value, 0);

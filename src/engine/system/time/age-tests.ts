@@ -4,7 +4,6 @@
  * more exact, or rules aging out. See `docs/how-it-works/11-aging.md`.
  */
 import { FaultlineError } from '../../../base/errors.ts';
-import { getOrMake } from '../../../base/maps.ts';
 import { startTime } from '../../../protocol/clock-time.ts';
 import type { Ages, Model } from '../../../protocol/model.ts';
 import { areSameItems } from '../../../protocol/plain-data.ts';
@@ -210,7 +209,7 @@ export class AgeTests {
     for (const resultAfter of [later, ...stretches]) {
       const shapes = new Map([[0, call.split.shape]]);
       const shapeAt = (ticks: number) =>
-        getOrMake(shapes, ticks, () => resultAfter(ticks * this.#tick).shape);
+        shapes.getOrInsertComputed(ticks, () => resultAfter(ticks * this.#tick).shape);
       const first = this.longest?.ticks ?? 0;
       // Data such as a duration never stops changing. Then only the branch counts, which comes first in a shape.
       const ticks =

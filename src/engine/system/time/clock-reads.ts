@@ -3,7 +3,6 @@
  * A horizon, or a budget for a timer, only passes if it outlasts these waits.
  */
 import { FaultlineError } from '../../../base/errors.ts';
-import { getOrMake } from '../../../base/maps.ts';
 import { isRealDate, latestTimeIn } from '../../../protocol/clock-time.ts';
 import { hasClocks, type Model, type ProcessDeclaration } from '../../../protocol/model.ts';
 import { tickOfDelays, type Vocabulary } from '../../statechart/chart.ts';
@@ -88,8 +87,8 @@ export class ClockReads {
 
   /** A trigger when the clock shows so many ticks, always as the same object. */
   at(trigger: Trigger, ticks: number): Trigger {
-    const known = getOrMake(this.#timed, trigger, () => new Map<number, Trigger>());
-    return getOrMake(known, ticks, () => {
+    const known = this.#timed.getOrInsertComputed(trigger, () => new Map<number, Trigger>());
+    return known.getOrInsertComputed(ticks, () => {
       const timed = { ...trigger, now: timeAfter(ticks, this.#model.time) };
       this.#untimed.set(timed, trigger);
       return timed;

@@ -1,4 +1,3 @@
-import { getOrMake } from '../../../base/maps.ts';
 import type { ProcessDeclaration } from '../../../protocol/model.ts';
 import type { ProcessId } from '../../../protocol/role.ts';
 import type { Vocabulary } from '../../statechart/chart.ts';
@@ -81,7 +80,7 @@ export class TimerTable {
   #heartbeatsFor(timer: Timer): Heartbeats | undefined {
     if (this.#model.time.timeouts !== 'timed' || !this.mayFail(timer)) return undefined;
     if (this.awaitsOf(timer) === undefined) return undefined;
-    return getOrMake(this.#heartbeats, timer.delay, () =>
+    return this.#heartbeats.getOrInsertComputed(timer.delay, () =>
       heartbeatsOf(this.#model as HeartbeatModel, this.#process.declaration, timer.delay),
     );
   }
@@ -153,7 +152,9 @@ export class TimerTable {
   }
 
   #failuresAt(local: number): readonly boolean[] {
-    return getOrMake(this.#failures, local, () => this.#failuresIn(this.#process.local(local)));
+    return this.#failures.getOrInsertComputed(local, () =>
+      this.#failuresIn(this.#process.local(local)),
+    );
   }
 
   /** For each running timer, whether it is a failure now. */

@@ -2,7 +2,6 @@
  * The automaton of a role, as a textbook draws it: the states in which a process rests, and the whole steps between them,
  * labeled "received / sent". It comes from the steps of a search, so it has no transient states and no unused transitions.
  */
-import { getOrMake, groupedBy } from '../../../base/maps.ts';
 import type { ExploredSteps, RoleStep } from '../../../check/coverage/explored-steps.ts';
 import {
   outlineWithCode,
@@ -106,7 +105,7 @@ export function automatonOf(
 export function automataOf(explored: ExploredSteps): readonly Automaton[] {
   // The root counts as a state.
   const isSmall = ({ outline }: Automaton) => Number(outline.states.length <= 3);
-  return [...groupedBy(explored.model.processes, ({ role }) => role)]
+  return [...Map.groupBy(explored.model.processes, ({ role }) => role)]
     .filter(([role]) => explored.roleSteps?.some((step) => step.role === role))
     .map(([role, [first]]) => automatonOf(explored, role, outlineWithCode(first!.chart)))
     .filter(({ outline }) => outline.arrows.length > 0 && isDrawable(outline))
@@ -156,8 +155,8 @@ function effectsIn(steps: readonly (readonly string[])[]): readonly string[] {
 function scopeText({ model, distinctStates, complete, isExplored }: ExploredSteps): string {
   const { protocol, size, mutation } = model;
   const usual = modelOf(protocol, { size }).parameters;
-  const processes = [...groupedBy(model.processes, ({ role }) => role)].map(([role, { length }]) =>
-    counted(length, role),
+  const processes = [...Map.groupBy(model.processes, ({ role }) => role)].map(
+    ([role, { length }]) => counted(length, role),
   );
   const listed = Object.entries(model.parameters).filter(([name, value]) => value !== usual[name]);
   const choices = [
@@ -298,9 +297,9 @@ function arrowsOf(steps: readonly DrawnStep[], chart: ChartOutline): readonly Dr
     const { from, to, trigger } = step;
     const rule = hasOneState && from === to ? guardOfStay(step, chart) : null;
     const outcome = { from, to, trigger, rule };
-    getOrMake(outcomes, JSON.stringify(outcome), () => ({ ...outcome, steps: [] })).steps.push(
-      step,
-    );
+    outcomes
+      .getOrInsertComputed(JSON.stringify(outcome), () => ({ ...outcome, steps: [] }))
+      .steps.push(step);
   }
   const arrows = new Map<string, DrawnArrow>();
   for (const outcome of outcomes.values()) {

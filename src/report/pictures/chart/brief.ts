@@ -1,4 +1,3 @@
-import { groupedBy } from '../../../base/maps.ts';
 import type { ChartOutline, OutlineArrow } from '../../../engine/statechart/chart-outline.ts';
 
 /** The name of the layout of a brief chart, by that of the whole one. */
@@ -26,7 +25,7 @@ export function namesOfArrow(name: string): readonly string[] {
 export function briefOutline(outline: ChartOutline): ChartOutline {
   const { states, arrows } = withoutTransientStart(outline);
   const leaving = arrows.filter(({ source, targets }) => targets.some((one) => one !== source));
-  const groups = groupedBy(leaving, ({ source, targets }) => JSON.stringify([source, targets]));
+  const groups = Map.groupBy(leaving, ({ source, targets }) => JSON.stringify([source, targets]));
   const merged = [...groups.values()].map((group): OutlineArrow => {
     const [first, ...others] = group as [OutlineArrow, ...OutlineArrow[]];
     const causes = new Set(group.map(({ kind, trigger }) => `${kind} ${trigger}`));

@@ -1,4 +1,4 @@
-import { memoize, getOrMake } from '../../../base/maps.ts';
+import { memoize } from '../../../base/maps.ts';
 import type {
   ChartOutline,
   OutlineArrow,
@@ -63,7 +63,8 @@ class FlowFinder {
     );
     const rankOf = ranksIn(outline);
     this.#parents = new Map(states.map(({ path, parent }) => [path, parent]));
-    for (const state of states) getOrMake(this.#children, state.parent, () => []).push(state);
+    for (const state of states)
+      this.#children.getOrInsertComputed(state.parent, () => []).push(state);
     const starts = states.flatMap(({ path, kind, initial }) =>
       kind.endsWith('history') && initial !== null ? [defaultArrow(path, initial)] : [],
     );
@@ -76,8 +77,8 @@ class FlowFinder {
         const to = targets[depth];
         if (from === undefined || to === undefined) continue;
         const link = { arrow, target, from, to, rank: rankOf(arrow) };
-        getOrMake(this.#links, from, () => []).push(link);
-        getOrMake(this.#entries, to, () => []).push(link);
+        this.#links.getOrInsertComputed(from, () => []).push(link);
+        this.#entries.getOrInsertComputed(to, () => []).push(link);
       }
     }
     for (const root of this.#children.get(null) ?? []) this.#visit(root, { isMain: true });

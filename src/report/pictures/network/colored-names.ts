@@ -10,7 +10,7 @@ export function splitAtNames(
   const patterns = [...hues.keys()]
     .filter((name) => name.length > 1)
     .sort((one, other) => other.length - one.length)
-    .map((name) => name.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+    .map((name) => RegExp.escape(name));
   const names = new RegExp(`(?<![\\p{L}\\p{N}])(${patterns.join('|')})(?![\\p{L}\\p{N}])`, 'iu');
   const pieces = patterns.length === 0 ? [sentence] : sentence.split(names);
   return pieces.map((text, at) => ({

@@ -211,7 +211,7 @@ function conePath(
     return [...points, point(edge, border), point(beyond(frame, direction), border)];
   };
   // Both sides start at the tip, which stays sharp.
-  const back = roundedPath([...side(1)].reverse(), 22).replace('M', 'L');
+  const back = roundedPath(side(1).toReversed(), 22).replace('M', 'L');
   return `${roundedPath(side(-1), 22)} ${back}Z`;
 }
 

@@ -1,4 +1,3 @@
-import { groupedBy } from '../../../base/maps.ts';
 import { stretchMs } from '../../../engine/system/action.ts';
 import type { Trace } from '../../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../../traces/simulation/step.ts';
@@ -64,7 +63,7 @@ function foldOf(steps: readonly TakenStep[]): Fold {
   const waits = actions.filter(({ kind }) => kind === 'tick');
   const ticks = waits.reduce((sum, wait) => sum + (stretchMs(wait) ?? tick) / tick, 0);
   const others = actions.filter(({ kind }) => kind !== 'tick');
-  const kinds = [...groupedBy(others, (action) => eventOf(action)?.type ?? action.kind)].map(
+  const kinds = [...Map.groupBy(others, (action) => eventOf(action)?.type ?? action.kind)].map(
     ([name, { length }]) => (length === 1 ? name : `${length} × ${name}`),
   );
   const earlier = drawingOf(before).things;
@@ -74,7 +73,7 @@ function foldOf(steps: readonly TakenStep[]): Fold {
   const parts = [
     ...(kinds.length > 0 ? [`folded: ${kinds.join(', ')}`] : []),
     ...(ticks > 0 ? [`time passes: ${ticksText(ticks, model)}`] : []),
-    ...[...groupedBy(moved, ({ state }) => state)].map(
+    ...[...Map.groupBy(moved, ({ state }) => state)].map(
       ([state, same]) =>
         `${same.map(({ id }) => id).join(', ')} ${same.length === 1 ? 'is' : 'are'} then ${state}`,
     ),

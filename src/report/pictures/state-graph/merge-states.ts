@@ -1,4 +1,4 @@
-import { memoize, groupedBy, getOrMake } from '../../../base/maps.ts';
+import { memoize } from '../../../base/maps.ts';
 import { stateText } from '../../../engine/statechart/chart.ts';
 import { canonical } from '../../../protocol/plain-data.ts';
 import type { ProcessRecord, StateRecord } from '../../../engine/system/state-record.ts';
@@ -123,7 +123,7 @@ function linesIn(state: GraphState, view: GraphView): readonly string[] {
 }
 
 function countLines(processes: readonly ProcessRecord[]): readonly string[] {
-  return [...groupedBy(processes, ({ role }) => role)].map(([role, members]) => {
+  return [...Map.groupBy(processes, ({ role }) => role)].map(([role, members]) => {
     const states = members.map(({ state }) => stateText(state));
     const counts = [...new Set(states)].sort().map((state) => {
       const count = states.filter((other) => other === state).length;
@@ -281,9 +281,9 @@ const indexOf = memoize((graph: StateGraph): Index => {
   const starts = new Map<string, number[]>();
   for (const { id, initial, record } of graph.states) {
     // A graph of the states near a selected one starts at state 0.
-    if (initial || id === 0) getOrMake(starts, stateKey(record), () => []).push(id);
+    if (initial || id === 0) starts.getOrInsertComputed(stateKey(record), () => []).push(id);
   }
-  return { starts, edgesFrom: groupedBy(graph.edges, ({ from }) => from) };
+  return { starts, edgesFrom: Map.groupBy(graph.edges, ({ from }) => from) };
 });
 
 function stateKey(record: StateRecord): string {

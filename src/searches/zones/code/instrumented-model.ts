@@ -2,7 +2,6 @@ import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { knownKind } from '../../../engine/statechart/actor-logic.ts';
 import { ownCodeFields, routeType } from '../../../engine/xstate.ts';
-import { getOrMake } from '../../../base/maps.ts';
 import type { Model, ProcessDeclaration } from '../../../protocol/model.ts';
 import type { ServerTraits } from '../../../protocol/server.ts';
 import { strictPolicy } from '../../../protocol/policy.ts';
@@ -132,7 +131,7 @@ class ChartCopier {
     if (kind === 'machine') return this.chart(logic as AnyStateMachine);
     if (kind !== 'reducer') return this.#address(logic);
     const follow: Copy = (code) => this.#instrumenter.follow(code);
-    return getOrMake(this.#copies, logic, () =>
+    return this.#copies.getOrInsertComputed(logic, () =>
       copyFields(logic, { transition: follow, getInitialSnapshot: follow }),
     );
   };

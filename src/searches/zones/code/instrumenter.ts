@@ -11,7 +11,6 @@ import { isNative, parseFunction, sourceText } from '../../../engine/functions/f
 import { coverageTables } from '../../../engine/functions/outer-variables.ts';
 import { isActor } from '../../../engine/statechart/actor-tree.ts';
 import { isMachine } from '../../../engine/xstate.ts';
-import { getOrMake } from '../../../base/maps.ts';
 import { isCollection, membersOf, objectsIn } from '../../../protocol/values/object-kinds.ts';
 import { isObject } from '../../../protocol/records.ts';
 import type { CodeSite } from '../cases.ts';
@@ -264,7 +263,7 @@ export class Instrumenter {
   }
 
   #copyOf(code: object): Code {
-    return getOrMake(this.#copies, code, () => {
+    return this.#copies.getOrInsertComputed(code, () => {
       const rewritten = rewrite(parseFunction(code) ?? this.operators.unknownSyntax());
       const { text, sites, names, ownName, needsStrictMode } = rewritten;
       if (needsStrictMode) this.#requireStrictMode(code);

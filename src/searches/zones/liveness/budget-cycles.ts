@@ -2,7 +2,6 @@
  * The counters of budgets are a part of each discrete state, so the graph of zones has no cycle through a step that spends
  * a budget. But the protocol may have one. This file tells whether that is possible.
  */
-import { getOrMake } from '../../../base/maps.ts';
 import type { Buchi } from '../../../engine/explore/liveness/buchi.ts';
 import { acceptingCycles } from '../../../engine/explore/liveness/fair-components.ts';
 import { strongComponents } from '../../../engine/explore/liveness/strong-components.ts';
@@ -28,7 +27,7 @@ export function* maySpendInCycle(
       .map(({ cell }) => cell.node.discrete),
   );
   const numbers = new Map<string, number>();
-  for (const state of waiting) getOrMake(numbers, keyOf(state), () => numbers.size);
+  for (const state of waiting) numbers.getOrInsertComputed(keyOf(state), () => numbers.size);
   const targets = Array.from(numbers, (): number[] => []);
   const spending: (readonly [from: number, to: number])[] = [];
   for (const state of waiting) {

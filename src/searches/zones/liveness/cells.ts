@@ -3,7 +3,7 @@ import { TimerNames } from '../../../engine/reference/reference-steps.ts';
 import { actionType } from '../../../engine/system/action.ts';
 import { fairClassesOf, type ProcessFairness } from '../../../engine/verdict/fairness.ts';
 import type { LivenessTerms } from '../../../engine/verdict/property-kinds.ts';
-import { getOrMake, groupedBy, memoize } from '../../../base/maps.ts';
+import { memoize } from '../../../base/maps.ts';
 import type { ZoneVariable } from '../cases.ts';
 import type { ZoneGoals } from '../goals.ts';
 import type { SymbolicSteps } from '../local-steps.ts';
@@ -154,7 +154,7 @@ export class CellGraph {
             .id
         : undefined;
     return fairClassesOf(this.#property.fairness, action, role, id).map(({ key, isStrong, data }) =>
-      getOrMake(this.#classes, key, () => ({
+      this.#classes.getOrInsertComputed(key, () => ({
         isStrong,
         variables: symbolsIn(data).flatMap(variablesIn),
         family: `${actionType(action)} ${'from' in action ? action.from : ''}`,
@@ -239,7 +239,7 @@ export class CellGraph {
     const offers = this.#expansionOf(node)
       .edges.filter((edge) => isSurelyEnabled(edge, this.zones.steps.model))
       .flatMap((edge) => this.#offersOf(edge));
-    for (const [one, own] of groupedBy(offers, (offer) => offer.one)) {
+    for (const [one, own] of Map.groupBy(offers, (offer) => offer.one)) {
       const zones = [...new Set(own.map(({ zone }) => zone))];
       cells = cells.flatMap((cell) => this.#split(cell, [one], zones));
     }

@@ -9,7 +9,6 @@ import type { Buchi } from '../../../engine/explore/liveness/buchi.ts';
 import { sureStates } from '../../../engine/explore/liveness/find-lasso.ts';
 import { strongComponents } from '../../../engine/explore/liveness/strong-components.ts';
 import { finish, type Pausable } from '../../../engine/explore/pausable.ts';
-import { getOrMake, groupedBy } from '../../../base/maps.ts';
 import { nowIndex } from '../zone.ts';
 import type { Cell, CellGraph, CellLink, ZoneClass } from './cells.ts';
 import { holdsTimeUp } from '../zone-graph.ts';
@@ -63,7 +62,7 @@ export function* productOfCells(cells: CellGraph, automaton: Buchi): Pausable<re
   for (const from of all) {
     const states = from.parent ? statesAfter(automaton, from) : automaton.initial;
     for (const link of states.length === 0 ? [] : cells.linksOf(from.cell)) {
-      const vertices = getOrMake(known, link.to, () => []);
+      const vertices = known.getOrInsertComputed(link.to, () => []);
       for (const state of states) {
         vertices[state] ??= {
           id: all.length,
@@ -177,12 +176,12 @@ function replaces(
 function componentsIn(arcs: readonly VertexArc[]): VertexArc[][] {
   if (arcs.length === 0) return [];
   const numbers = new Map<Vertex, number>();
-  const numberOf = (vertex: Vertex) => getOrMake(numbers, vertex, () => numbers.size);
+  const numberOf = (vertex: Vertex) => numbers.getOrInsertComputed(vertex, () => numbers.size);
   const sources = arcs.map(({ from }) => numberOf(from));
   const targets = arcs.map(({ to }) => numberOf(to));
   const { components } = numberedComponents(numbers.size, sources, targets);
   const inner = arcs.filter((_, at) => components[sources[at]!] === components[targets[at]!]);
-  return [...groupedBy(inner, ({ from }) => components[numberOf(from)]).values()];
+  return [...Map.groupBy(inner, ({ from }) => components[numberOf(from)]).values()];
 }
 
 /**

@@ -6,7 +6,7 @@
 import type { Pausable } from '../../../engine/explore/pausable.ts';
 import { isDeliverable } from '../../../engine/reference/reference-steps.ts';
 import { actionType } from '../../../engine/system/action.ts';
-import { getOrMake, groupedBy, memoize } from '../../../base/maps.ts';
+import { memoize } from '../../../base/maps.ts';
 import { Random } from '../../../base/random.ts';
 import { fitsGuesses } from '../guessed-comparisons.ts';
 import type { PointRun, PointStep, RealRuns } from '../real-run.ts';
@@ -129,7 +129,7 @@ export class Livelocks {
     this.#inner = new Set(components.flat());
     for (const { from } of this.#inner) this.#distances.set(from, 0);
     this.#targets = vertices.filter((one) => this.#distances.has(one));
-    const arriving = groupedBy(
+    const arriving = Map.groupBy(
       vertices.flatMap(({ arcs }) => arcs.filter(({ link }) => isExact(link))),
       ({ to }) => to,
     );
@@ -202,7 +202,7 @@ export class Livelocks {
       };
     const sometimes = (chance: number) => {
       const drawn = new Map<string, boolean>();
-      return (type: string) => getOrMake(drawn, type, () => random.fraction() < chance);
+      return (type: string) => drawn.getOrInsertComputed(type, () => random.fraction() < chance);
     };
     return {
       isLate: sometimes(random.fraction()),
@@ -369,8 +369,7 @@ export class Livelocks {
    * position is a power of two, as in Brent's cycle detection.
    */
   #roundStart(visit: Visit, visits: Map<string, Visit[]>): Visit | undefined {
-    const alike = getOrMake(
-      visits,
+    const alike = visits.getOrInsertComputed(
       `${visit.vertex.id} ${this.#countdownsOf(visit).join()}`,
       () => [],
     );
