@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 readonly top=$PWD
 folder=$(mktemp -d)
-# TypeScript 5 loads the types of all packages in the folders above a file, so this one is apart.
+# The examples must compile without the packages that other steps install, so their folder is apart.
 examples=$(mktemp -d)
 trap 'rm -rf "$folder" "$examples"' EXIT
 
@@ -25,7 +25,7 @@ fromGit() {
 
   echo 'With pnpm, and the settings in the install guide'
   enterPnpmProject
-  sed -n '/^allowBuilds:/,+1p' "$top/docs/guide/install.md" | sed "s|git+<url>#<commit>|$url|" >pnpm-workspace.yaml
+  sed -n '/^allowBuilds:/,+2p' "$top/docs/guide/install.md" | tail -n 3 | sed "s|git+<url>#<commit>|$url|" >pnpm-workspace.yaml
   exits 0 pnpmAdd "$url" xstate
   useEverything
 }
@@ -44,6 +44,8 @@ fromTarball() {
   # As docs/guide/install.md has it: without a version, npm chooses XState by the peers of the package.
   warnings=$(npm install --loglevel warn --no-audit --no-fund --save-dev "./$tarball" xstate 2>&1 >/dev/null) ||
     warnings+=' It failed.'
+  # The install guide explains npm's note on the install script of esbuild.
+  warnings=$(grep -vE 'install-scripts($| +esbuild@| 1 package | Run )' <<<"$warnings" || true)
   if [[ -n $warnings ]]; then printf 'npm warns those who install the package:\n%s\n' "$warnings"; exit 1; fi
   useEverything
 
@@ -57,7 +59,6 @@ fromTarball() {
 }
 
 withOtherVersions() {
-  local version
   echo 'With Jest'
   npm install --silent --no-audit --no-fund jest@30 fast-check@4
   exits 0 npx --no-install jest --testMatch '**/race.test.cjs' '**/program.test.cjs'
@@ -68,16 +69,6 @@ withOtherVersions() {
   exits 0 node --input-type=module -e "import { expectEveryInterleaving as search } from 'faultline/testing';
     await search(({ run, call }) => run('ada', () => call('save', () => 1)))"
   mv xstate-aside node_modules/xstate
-
-  echo 'With older versions of TypeScript'
-  echo "import { setup } from 'xstate';
-    export const gate = setup({ types: { events: {} as { type: 'open'; by: string } } })
-      .createMachine({ id: 'gate', on: { open: {} } });" >gate.ts
-  for version in 5.0 5.3; do
-    npm install --silent --no-audit --no-fund "typescript@$version"
-    exits 0 npx --no-install faultline docs gate.ts --out "docs-$version"
-    exits 0 grep 'by: string' "docs-$version/gate.md"
-  done
 
   echo 'The types, with the oldest and the newest TypeScript'
   examplesCompile
@@ -101,6 +92,7 @@ enterPnpmProject() {
   mkdir "$folder/pnpm" "$folder/with-pnpm"
   npm install --silent --no-audit --no-fund --ignore-scripts --prefix "$folder/pnpm" @pnpm/exe.linux-x64@12
   enterProject "$folder/with-pnpm"
+  grep -m 1 -A 1 '^allowBuilds:' "$top/docs/guide/install.md" >pnpm-workspace.yaml
 }
 
 pnpmAdd() {
@@ -123,7 +115,7 @@ useEverything() {
   exits 0 node use.mjs
   exits 0 node --test race.test.cjs
   exits 0 "$top/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --module nodenext \
-    --target es2022 --allowImportingTsExtensions --typeRoots node_modules/@types typed.ts race-types.cts
+    --target es2025 --allowImportingTsExtensions --typeRoots node_modules/@types typed.ts race-types.cts
 }
 
 # examplesCompile: all of the package's declarations, and the examples in the guides.
@@ -131,11 +123,11 @@ examplesCompile() {
   local tsc strict=(--noEmit --strict --module nodenext --allowImportingTsExtensions)
   cd "$examples"
   echo '{ "private": true, "type": "module" }' >package.json
-  npm install --silent --no-audit --no-fund --legacy-peer-deps "$folder"/faultline-*.tgz xstate typescript@5.0
-  (cd "$top" && node --import tsx model-tests/interfaces/docs/write-examples.ts "$examples")
+  npm install --silent --no-audit --no-fund --legacy-peer-deps "$folder"/faultline-*.tgz xstate typescript@6.0
+  (cd "$top" && node model-tests/interfaces/docs/write-examples.ts "$examples")
   local compilers=(node_modules/typescript/bin/tsc "$top/node_modules/typescript-native/bin/tsc")
   for tsc in "${compilers[@]}"; do exits 0 node "$tsc" "${strict[@]}" entries.ts; done
-  # The examples also use these packages, whose own declarations need a newer TypeScript.
+  # The examples also use these packages.
   mkdir -p node_modules/@types
   ln -s "$top"/node_modules/{vitest,@xstate,@nats-io} node_modules
   ln -s "$top"/node_modules/@types/{node,pg} node_modules/@types
@@ -147,7 +139,7 @@ examplesCompile() {
 withPnpm() {
   enterPnpmProject
   exits 0 pnpmAdd "$folder"/faultline-*.tgz xstate
-  exits 0 "$top/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --target es2022 spec.ts
+  exits 0 "$top/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --target es2025 spec.ts
   exits 0 node_modules/.bin/faultline check ./spec.ts
   exits 0 pnpmAdd xstate@5.19.0
   exits 0 node_modules/.bin/faultline check ./spec.ts

@@ -39,6 +39,6 @@ export function useCompiledCore(): Plugin {
 export function setup({ name }: TestProject): void {
   // The quick tests run nothing from dist/.
   const parts = name === 'quick' ? [] : ['code', 'specs', 'commonjs'];
-  const argv = ['--import', 'tsx', '.scripts/build-for-tests.ts', ...parts];
+  const argv = ['.scripts/build-for-tests.ts', ...parts];
   execFileSync(process.execPath, argv, { cwd: packageFolder, stdio: 'inherit' });
 }

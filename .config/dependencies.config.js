@@ -40,16 +40,16 @@ const testPackages = 'node_modules/(vitest|fast-check|@fast-check|@xstate/test|x
 const xstate = 'node_modules/xstate/';
 // The user's files get this module in place of XState. Nothing of ours imports it.
 const standsInForXState = '^src/cli/load/watched-xstate';
-// A pure function without a host: errors name the nearest of several names.
-const nearest = 'node_modules/fastest-levenshtein/';
+// Pure functions on texts, which need no host.
+const textPackages = 'node_modules/(fastest-levenshtein|get-east-asian-width|strip-json-comments)/';
 // `packagesOfFew` says which files may import it.
 const parser = 'node_modules/acorn/';
 
 /** For each entry in the table, the packages that it excludes. */
 const excluded = {
-  none: [{ pathNot: [ownFiles, nearest] }],
-  xstate: [{ pathNot: [ownFiles, nearest, xstate, parser] }],
-  zod: [{ pathNot: [ownFiles, nearest, 'node_modules/zod/'] }],
+  none: [{ pathNot: [ownFiles, textPackages] }],
+  xstate: [{ pathNot: [ownFiles, textPackages, xstate, parser] }],
+  zod: [{ pathNot: [ownFiles, textPackages, 'node_modules/zod/'] }],
   'any but tests': [{ path: [xstate, testPackages] }],
   browser: [{ path: [xstate, testPackages] }, { dependencyTypes: ['core'] }],
   'any but xstate': [{ path: xstate, dependencyTypesNot: ['type-only'] }],
@@ -91,7 +91,7 @@ const ofTests = [
     name: 'the checker runs without Node, so its tests may import test packages only',
     // Node's own formatting of a wrapped function is what this test is about.
     from: { path: `(?:${portableFiles}).*${tests}`, pathNot: 'base/global-wrappers' },
-    to: { pathNot: [ownFiles, nearest, xstate, testPackages] },
+    to: { pathNot: [ownFiles, textPackages, xstate, testPackages] },
   },
 ];
 

@@ -25,8 +25,8 @@ const checkModules = ['cli/commands/check', 'api/for-specs'];
 /** What loads before a command has chosen its XState, or must not be in the files of a check. */
 const earlyModules = ['cli/main', 'cli/start', 'cli/help', 'cli/terminal', 'base/package-files'];
 
-/** The packages of which Faultline needs only a small part. The others are installed with it. */
-const bundledPackages = /^(?:zod|@lezer)(?:\/|$)/;
+/** The packages that are tiny, or of which Faultline needs only a small part. The others are installed with it. */
+const bundledPackages = /^(?:zod|@lezer|get-east-asian-width|strip-json-comments)(?:\/|$)/;
 
 const sourceFile = (name: string) => join(packageFolder, 'src', `${name}.ts`);
 const outputName = (file: string) =>
@@ -41,7 +41,7 @@ const shared = {
   platform: 'node',
   preserveEntrySignatures: 'allow-extension',
   external: isPackage,
-  transform: { target: 'es2022' },
+  transform: { target: 'node26' },
   experimental: { attachDebugInfo: 'none' },
   // Node's CommonJS has no `import.meta.resolve`, and the code does without. Import cycles inside zod keep the bundler
   // from merging some chunks.
@@ -71,7 +71,7 @@ const specOutput = {
   paths: { faultline: '#faultline' },
 };
 
-/** The ES modules of the library and the commands, with their copies of esbuild and XState. */
+/** The ES modules of the library and the commands, with their copy of XState. */
 export function codeBundles(): BuildOptions[] {
   return [
     {
@@ -80,7 +80,7 @@ export function codeBundles(): BuildOptions[] {
         ...withOutputNames([...entries, ...addressedModules, ...testedModules].map(sourceFile)),
         testing: sourceFile('testing/module-entry'),
       },
-      plugins: [embedCode(), forbidCycles(), copyEsbuild(), writeLicenses()],
+      plugins: [embedCode(), forbidCycles(), writeLicenses()],
       output: { ...output, ...splitInto('js', chooseChunk()) },
     },
     oldestXStateBundle(),
@@ -256,16 +256,6 @@ function forbidUnwatchedImports(): Plugin {
   };
 }
 
-/** Copies the part of esbuild that starts its program, so that the package needn't depend on esbuild's install script. */
-function copyEsbuild(): Plugin {
-  const main = readFileSync(join(packageFolder, 'node_modules/esbuild/lib/main.js'), 'utf8');
-  return addFiles({
-    'esbuild/package.json': '{ "type": "commonjs" }\n',
-    // To say which platform is missing, esbuild looks beside its package.
-    'esbuild/lib/main.js': main.replaceAll('require.resolve("esbuild")', '__filename'),
-  });
-}
-
 function addFiles(files: Readonly<Record<string, string>>): Plugin {
   return {
     name: 'add files',
@@ -284,9 +274,9 @@ function writeLicenses(): Plugin {
       const names = [...this.getModuleIds()].flatMap(
         (file) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll(sep, '/'))?.[1] ?? [],
       );
-      const sections = [...new Set([...names, 'esbuild', 'xstate-oldest'])].sort().map((name) => {
+      const sections = [...new Set([...names, 'xstate-oldest'])].sort().map((name) => {
         const folder = join(packageFolder, 'node_modules', name);
-        const file = readdirSync(folder).find((one) => one.startsWith('LICENSE')) ?? 'LICENSE';
+        const file = readdirSync(folder).find((one) => /^license/i.test(one)) ?? 'LICENSE';
         const license = readFileSync(join(folder, file), 'utf8');
         return `## ${name}\n\n${license}`;
       });
@@ -312,7 +302,7 @@ function compact(): Plugin {
   const options = {
     minifyWhitespace: true,
     minifySyntax: true,
-    target: 'es2022',
+    target: 'node26',
     lineLimit: 200,
     charset: 'utf8',
   } as const;
@@ -326,23 +316,10 @@ function compact(): Plugin {
   };
 }
 
-/** Declares the CommonJS entries by the types of the ES modules. Before TypeScript 5.8, they may only import types from those. */
+/** Declares the CommonJS entries by the types of the ES modules. */
 function declareCommonJs(): Plugin {
-  return {
-    name: 'declare CommonJS',
-    generateBundle() {
-      const values = this.getModuleInfo(sourceFile('testing/index'))?.exports ?? [];
-      const from = "from './src/testing/index.js' with { 'resolution-mode': 'import' }";
-      const classes = values.filter((name) => /^[A-Z]/.test(name));
-      const lines = [
-        `import type * as testing ${from};`,
-        `export type * ${from};`,
-        ...values.map((name) => `export declare const ${name}: typeof testing.${name};`),
-        ...classes.map((name) => `export type ${name} = testing.${name};`),
-      ];
-      const source = "export * from './index.js';\n";
-      this.emitFile({ type: 'asset', fileName: 'src/index.d.cts', source });
-      this.emitFile({ type: 'asset', fileName: 'testing.d.cts', source: `${lines.join('\n')}\n` });
-    },
-  };
+  return addFiles({
+    'src/index.d.cts': "export * from './index.js';\n",
+    'testing.d.cts': "export * from './src/testing/index.js';\n",
+  });
 }

@@ -121,19 +121,9 @@ async function writeDeclarations(): Promise<readonly string[]> {
   for (const path of used) {
     // The inferred types of charts are nested so deeply that much of their text is indentation.
     const text = fs.readFileSync(path, 'utf8').replace(/(?<=^ *) {4}/gm, '\t');
-    fs.writeFileSync(path, withInternalStruckOut(withPlainTypedArrays(text)));
+    fs.writeFileSync(path, text);
   }
   return used.map((path) => pathFrom(buildFolder, path));
-}
-
-/** An editor strikes out a deprecated name, and lists it last. It does nothing about the tag `internal`. */
-function withInternalStruckOut(declarations: string): string {
-  return declarations.replaceAll('@internal', '@internal @deprecated');
-}
-
-/** Typed arrays have a type parameter only from TypeScript 5.7 on. */
-function withPlainTypedArrays(declarations: string): string {
-  return declarations.replace(/(?<=\dArray)<ArrayBuffer(?:Like)?>/g, '');
 }
 
 /** The files in `dist/` that belong to a part, including those that an earlier build left there. */

@@ -1,5 +1,5 @@
 // Compiles the files on stdin, a JSON list of names and texts, and writes the WebAssembly to stdout.
-// The compiler has a process of its own, because tsx would take longer to load it than it takes to run.
+// The compiler has a process of its own, because it changes flags of V8.
 import { json } from 'node:stream/consumers';
 import { setFlagsFromString } from 'node:v8';
 

@@ -29,7 +29,8 @@ slowTest('gives programs their own time and randomness', () =>
   run(({ send, peers }) => ({
     stimuli: {
       async work() {
-        const [date, uptime] = [now(), performance.now()];
+        const date = now();
+        const uptime = performance.now();
         await require('node:timers/promises').setTimeout(60_000);
         assert.deepEqual([now() - date, performance.now() - uptime], [60_000, 60_000]);
         const digest = await crypto.subtle.digest('SHA-1', crypto.getRandomValues(Buffer.alloc(4)));

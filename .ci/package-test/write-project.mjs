@@ -63,6 +63,6 @@ for (const [path, text] of Object.entries(files)) {
 }
 mkdirSync('node_modules/@shop', { recursive: true });
 symlinkSync('../../packages/text', 'node_modules/@shop/text', 'dir');
-// PowerShell writes UTF-16 with a byte order mark.
+// Notepad may write a byte order mark.
 const json = { id: 'order', initial: 'open', states: { open: { on: { PAY: 'paid' } }, paid: {} } };
-writeFileSync('order.json', `\uFEFF${JSON.stringify(json)}`, 'utf16le');
+writeFileSync('order.json', `\uFEFF${JSON.stringify(json)}`);

@@ -1,7 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import { Worker } from 'node:worker_threads';
-// eslint-disable-next-line entry/no-deprecated-import -- This runs on the build, which exports `isLiveness` only here.
-import { check, isLiveness, searchWorkers } from 'faultline';
+import { check } from 'faultline';
+import { isLiveness } from '../../src/protocol/property.ts';
 import { tuneV8 } from '../../dist/src/cli/v8-flags.js';
 
 // Explores one model in its own process and reports the cost, including start-up. It is plain
@@ -71,7 +70,7 @@ async function explore() {
     symbolic,
     keepGoing: true,
     pause,
-    ...(workers > 1 && { workers: searchWorkers(Worker, workers) }),
+    workers,
   });
 }
 

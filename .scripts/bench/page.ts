@@ -1,6 +1,6 @@
 /** Selects the rows of docs/benchmarks.md, and writes their tables into that page. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import { yardstick } from './models.ts';
 import { markdownTable, type ColumnName, type Measured } from './table.ts';
 

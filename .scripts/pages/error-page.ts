@@ -1,4 +1,4 @@
-import { errorCodes } from '#faultline';
+import { errorCodes } from '#faultline/internal';
 import type { GeneratedPage } from './generated-page.ts';
 
 const groups: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
 import { traceJsonSchema } from '#faultline/internal';
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import { commandPage } from './command-page.ts';
 import { errorPage } from './error-page.ts';
 import type { GeneratedPage } from './generated-page.ts';

@@ -1,4 +1,4 @@
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import type { GeneratedPage } from './generated-page.ts';
 import { readPage } from '../../model-tests/support/page-files.ts';
 

@@ -1,6 +1,7 @@
 import { checkSync, type Protocol } from '#faultline';
 import { everySpec } from '../../model-tests/support/every-spec.ts';
-import { groupedDigits, withSection } from 'faultline/docgen';
+import { groupedDigits } from '../../src/docgen/markdown.ts';
+import { withSection } from '../../src/docgen/sections.ts';
 import type { GeneratedPage } from './generated-page.ts';
 
 /** The protocols in the table: a few of different kinds, in the size `small`. */

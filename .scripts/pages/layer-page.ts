@@ -1,4 +1,4 @@
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import { layers } from '../../.config/layers.ts';
 import type { GeneratedPage } from './generated-page.ts';
 

@@ -1,6 +1,6 @@
 import { courses, linkOfStep } from '../../docs/.vitepress/questions.ts';
 import { everyLesson } from '../../model-tests/support/every-lesson.ts';
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import type { GeneratedPage } from './generated-page.ts';
 
 /** The start page for learners, with the courses, and the numbered lessons from the specs. */

@@ -1,6 +1,7 @@
 import { checkSync } from '#faultline';
 import { twoPhaseCommitAbstract } from '../../specs/two-phase-commit-abstract/spec.ts';
-import { groupedDigits, withSection } from 'faultline/docgen';
+import { groupedDigits } from '../../src/docgen/markdown.ts';
+import { withSection } from '../../src/docgen/sections.ts';
 import type { GeneratedPage } from './generated-page.ts';
 import { withShownOutput } from './shown-output.ts';
 

@@ -1,7 +1,7 @@
 import type { Protocol } from '#faultline';
 import { questions } from '../../docs/.vitepress/questions.ts';
 import { everySpec, mainSpecs } from '../../model-tests/support/every-spec.ts';
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import type { GeneratedPage } from './generated-page.ts';
 import { resultsTable } from './results-table.ts';
 

@@ -117,5 +117,5 @@ function isOwn(node: ts.Node): boolean {
 }
 
 function isInternal(node: ts.Node): boolean {
-  return ts.getJSDocTags(node).some(({ tagName }) => tagName.text === 'internal');
+  return ts.getJSDocTags(node).some(({ tagName }) => ['internal', 'hidden'].includes(tagName.text));
 }

@@ -1,5 +1,5 @@
 import { searchModes, type SearchMode } from '#faultline/internal';
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import type { GeneratedPage } from './generated-page.ts';
 
 /** The reference page with the table that decides which search options go together. */

@@ -7,7 +7,7 @@ import {
   withSection,
   withSections,
   type SizeResult,
-} from 'faultline/docgen';
+} from '../../src/docgen/sections.ts';
 import { verdictsIn } from '../../src/docgen/recorded.ts';
 import { warmFaultline } from '../../model-tests/interfaces/cli/support/warm.ts';
 import { everySpec } from '../../model-tests/support/every-spec.ts';

@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import { everySpec } from '../../model-tests/support/every-spec.ts';
 import { readPage } from '../../model-tests/support/page-files.ts';
 import { repositoryRoot } from '../../model-tests/support/read-tree.ts';

@@ -11,7 +11,6 @@ import { openInLab, slugOf, stayInside } from './links.ts';
 import { keepNumbers } from './numbers.ts';
 import { showParts } from './parts.ts';
 import { questions } from './questions.ts';
-import { writeRedirects } from './redirects.ts';
 import { search } from './search.ts';
 import { keepOptions, labelCells } from './tables.ts';
 import { playStories } from './stories.ts';
@@ -199,7 +198,6 @@ export default defineConfig({
     };
   },
   transformHtml: (html, _file, { page }) => readableFromDisk(html, page, base),
-  buildEnd: ({ outDir }) => writeRedirects(outDir),
   themeConfig: {
     search,
     outline: [2, 3],
@@ -234,7 +232,6 @@ export default defineConfig({
             { text: 'Formats', link: '/reference/formats' },
             { text: 'JSON fields', link: '/reference/json' },
             { text: 'Errors', link: '/reference/errors' },
-            { text: 'Compatibility', link: '/reference/compatibility' },
             { text: 'Other tools', link: '/reference/other-tools' },
             { text: 'Glossary', link: '/reference/glossary' },
             { text: 'API', link: '/reference/api/' },

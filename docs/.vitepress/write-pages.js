@@ -22,5 +22,5 @@ run('dist/src/cli/main.js', 'docs', ...specs, '--out', 'docs/protocols', '--stat
 // If the file were named typedoc.json, TypeDoc would also apply it to the README's command.
 run('node_modules/typedoc/bin/typedoc', '--options', '.config/typedoc-site.json');
 cpSync(`${top}/docs/reference/trace.schema.json`, `${top}/docs/public/reference/trace.schema.json`);
-run('--conditions=faultline-source', '--import', 'tsx', 'docs/.vitepress/write-front-picture.ts');
-run('--conditions=faultline-source', '--import', 'tsx', 'docs/.vitepress/copy-lab.ts');
+run('--conditions=faultline-source', 'docs/.vitepress/write-front-picture.ts');
+run('--conditions=faultline-source', 'docs/.vitepress/copy-lab.ts');

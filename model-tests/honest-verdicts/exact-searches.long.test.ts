@@ -360,7 +360,7 @@ describe('What a check does not run is an error or a condition of its verdict', 
         if (next === 100) context.marks.push(1);
       } finally {
         next += 1;
-        // eslint-disable-next-line no-unsafe-finally
+        // oxlint-disable-next-line no-unsafe-finally
         return { count: next };
       }
     });

@@ -1,4 +1,4 @@
-/* eslint-disable @typescript-eslint/no-explicit-any -- The helpers take whatever an action gets. */
+/* oxlint-disable typescript/no-explicit-any -- The helpers take whatever an action gets. */
 // Helpers and plain functions that send, or that change what a guard reads.
 import { checkSync, defineProtocol, role } from 'faultline';
 import { expectHolds } from 'faultline/testing';

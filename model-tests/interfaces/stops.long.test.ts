@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { stop as stopEsbuild } from 'esbuild';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import { checkTogether } from '../../src/check/cluster-check.ts';
 import { commands } from '../../src/cli/command-table.ts';
 import * as docgen from '../../src/docgen/index.ts';
 import * as library from '../../src/index.ts';
@@ -96,7 +97,7 @@ describe('an AbortSignal', () => {
     ],
     checkTogether: [
       (signal) =>
-        library.checkTogether(huge, {
+        checkTogether(huge, {
           link: new MemoryBroker(1, 1).connect(0),
           digest: String,
           signal,
@@ -109,20 +110,11 @@ describe('an AbortSignal', () => {
     documentProtocol: [documentHuge, { interrupted: true, files: [] }],
   };
   /** These take no signal, except for `documentation`, which hands it to `check`. */
-  const withoutSearch = [
-    'anyTraceFromJson',
-    'chartLayout',
-    'contentKey',
-    'documentation',
-    'machineFiles',
-    'machineSvg',
-    'traceFromJson',
-    'traceJsonSchema',
-  ];
+  const withoutSearch = ['anyTraceFromJson', 'documentation', 'traceFromJson'];
 
   it('has a row for every asynchronous function', () => {
     expect([...Object.keys(rows), ...withoutSearch].sort()).toEqual(
-      [library, docgen].flatMap(asyncNamesIn).sort(),
+      [library, docgen, { checkTogether }].flatMap(asyncNamesIn).sort(),
     );
   });
 

@@ -1,4 +1,4 @@
-import { errorCodes } from '#faultline';
+import { errorCodes } from '#faultline/internal';
 import { expect, it } from 'vitest';
 import { readTree, repositoryRoot } from '../support/read-tree.ts';
 import { isTest } from '../support/source-text.ts';

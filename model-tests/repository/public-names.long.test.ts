@@ -11,7 +11,7 @@ import { repositoryRoot } from '../support/read-tree.ts';
 
 const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
 
-// A public name can never be taken back. If you mean to add one, run this test with `--update` and commit the list.
+// The lists show each change of the API. After you have made one, run this test with `--update` and commit them.
 describe('The public names', () => {
   it('of the entry points are the recorded ones', async () => {
     await expect(listExports()).toMatchFileSnapshot('exported-names.txt');
@@ -19,8 +19,8 @@ describe('The public names', () => {
 
   it('of the flags are the recorded ones', async () => {
     const lines = commands.flatMap((command) =>
-      listOptions(command).flatMap(([name, { short, alias }]) => {
-        const flags = [flagOf(name), alias && flagOf(alias), short && `-${short}`];
+      listOptions(command).flatMap(([name, { short }]) => {
+        const flags = [flagOf(name), short && `-${short}`];
         return flags.flatMap((flag) => (flag === undefined ? [] : `${command.name} ${flag}\n`));
       }),
     );
@@ -38,78 +38,13 @@ describe('The public names', () => {
   });
 });
 
-describe('An editor', () => {
-  const calls = [
-    ['check(protocol, {§})', 'statesMax', 'agesFirst: true'],
-    ['checkFaultLevels(protocol, { faultsMax: 1, §})', 'onLevel', 'timeUsed: () => 0'],
-    ['protocolOfMachine(machine, {§})', 'events', 'madeWith: []'],
-  ] as const;
-
-  it.each(calls)('offers only the public options in %s', (call, offered, internal) => {
-    const names = editing(call).completions();
-    expect(names).toContain(offered);
-    expect(names).not.toContain(internal.split(':')[0]);
-  });
-
-  it.each(calls)('accepts an internal option in %s, but no misspelled one', (call, _, internal) => {
-    expect(editing(call.replace('§', internal)).errors()).toEqual([]);
-    expect(editing(call.replace('§', internal.replace(':', 's:'))).errors()).toEqual([
-      expect.stringContaining('does not exist'),
-    ]);
-  });
-
-  it('lets a program extend the type of a parameter', () => {
-    const text = 'interface Own extends NonNullable<Parameters<typeof check>[1]> { label: string }';
-    expect(editing(text).errors()).toEqual([]);
-  });
-});
-
 it('An error about an unknown option suggests only public ones', async () => {
   const checked = check(everySpec[0]!, { statesMx: 1 } as object);
   await expect(checked).rejects.toThrow(/FL108[^]*statesMax/);
   await expect(checked).rejects.not.toThrow(/agesFirst|isBrief/);
 });
 
-const edited = { path: join(repositoryRoot, 'edited.ts'), text: '', version: 0 };
-const service = ts.createLanguageService({
-  ...ts.sys,
-  useCaseSensitiveFileNames: () => true,
-  getCompilationSettings: () => ({
-    module: ts.ModuleKind.NodeNext,
-    customConditions: ['faultline-source'],
-    allowImportingTsExtensions: true,
-    strict: true,
-  }),
-  getDefaultLibFileName: ts.getDefaultLibFilePath,
-  getScriptFileNames: () => [edited.path],
-  getScriptVersion: (path) => String(path === edited.path ? edited.version : 0),
-  getScriptSnapshot: (path) =>
-    ts.ScriptSnapshot.fromString(
-      path === edited.path ? edited.text : (ts.sys.readFile(path) ?? ''),
-    ),
-});
-
-/** What an editor knows about a file that ends with a call. `§` marks the cursor. */
-function editing(call: string) {
-  const text = `
-    import { check, checkFaultLevels, protocolOfMachine, type Protocol } from 'faultline';
-    declare const protocol: Protocol, machine: import('xstate').AnyStateMachine;
-    ${call};`;
-  edited.text = text.replace('§', '');
-  edited.version += 1;
-  return {
-    completions: () =>
-      service
-        .getCompletionsAtPosition(edited.path, text.indexOf('§'), {})
-        ?.entries.map(({ name }) => name),
-    errors: () =>
-      service
-        .getSemanticDiagnostics(edited.path)
-        .map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, ' ')),
-  };
-}
-
-/** A line for each name of each entry point, such as `faultline type Role deprecated`. */
+/** A line for each name of each entry point, such as `faultline type Trace`. */
 function listExports(): string {
   const files = entryFiles();
   const program = ts.createProgram([...files.values()], {
@@ -127,8 +62,7 @@ function listExports(): string {
         symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
       const isTypeOnly = symbol.declarations?.some(ts.isTypeOnlyExportDeclaration) === true;
       const kind = target.flags & ts.SymbolFlags.Value && !isTypeOnly ? 'value' : 'type';
-      const isDeprecated = symbol.declarations?.some((one) => ts.getJSDocDeprecatedTag(one));
-      return `${entry} ${kind} ${symbol.name}${isDeprecated === true ? ' deprecated' : ''}\n`;
+      return `${entry} ${kind} ${symbol.name}\n`;
     });
   });
   return lines.sort().join('');

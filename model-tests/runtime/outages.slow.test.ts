@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { isInstalled } from '../compared-with/real-servers/server-process.ts';
 import { survive } from './outages.ts';
 
-// The long form has 64 kills and two outages of 130 s: node --import tsx model-tests/runtime/outages.ts tcp
+// The long form has 64 kills and two outages of 130 s: node model-tests/runtime/outages.ts tcp
 it.for(['tcp', 'nats'] as const)(
   'loses and doubles no order while processes are killed and the network fails: %s',
   async (network, { skip }) => {

@@ -2,8 +2,8 @@ import { copyFile, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { historyIn, isExplained, LogFollower, modelForLogs } from '#faultline';
-import { linearization, type EventData } from '#faultline/internal';
+import { historyIn, LogFollower, modelForLogs } from '#faultline';
+import { isExplained, linearization, type EventData } from '#faultline/internal';
 import {
   fileStorage,
   memoryNetwork,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { withAnswer, withCall, type History } from '#faultline';
-import { linearization, Random } from '#faultline/internal';
+import type { History } from '#faultline';
+import { withAnswer, withCall, linearization, Random } from '#faultline/internal';
 import { afterEach, expect, it, vi } from 'vitest';
 import { callLengthMax, invoke, noData } from '../../specs/replicated-store/data.ts';
 import type { Answer, Call } from '../../specs/replicated-store/data.ts';

@@ -123,7 +123,7 @@ export class StoreCluster {
       electionMs,
     };
     const program = fileURLToPath(new URL('store-server.ts', import.meta.url));
-    const execArgv = ['--no-warnings', '--import', 'tsx'];
+    const execArgv = ['--no-warnings'];
     const child = fork(program, [JSON.stringify(task)], { execArgv });
     this.#children.set(id, child);
     await new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../src/docgen/sections.ts';
 import { expect, it } from 'vitest';
 import { readPage } from '../support/page-files.ts';
 import { survivalSection } from '../../.scripts/pages/survival-section.ts';

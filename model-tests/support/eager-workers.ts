@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { searchWorkers, type Workers } from '#faultline';
+import type { Workers } from '#faultline';
+import { searchWorkers } from '#faultline/internal';
 
 /** Threads that start in small searches and expand as many states as possible. */
 export interface EagerWorkers extends Workers {

@@ -26,9 +26,9 @@ export function extendChart<Core extends AnyStateMachine, Types extends ChartTyp
     input: InputFrom<Extended<Core, Types>>,
   ) => ContextFrom<Extended<Core, Types>>,
 ): Extended<Core, Types> {
-  // eslint-disable-next-line no-restricted-syntax -- Every core makes its context from its input.
+  // oxlint-disable-next-line faultline/no-cast -- Every core makes its context from its input.
   const coreContext = core.config.context as (args: { input: unknown }) => ContextFrom<Core>;
-  // eslint-disable-next-line no-restricted-syntax -- XState has no way to change the types of a chart.
+  // oxlint-disable-next-line faultline/no-cast -- XState has no way to change the types of a chart.
   return alterChart<AnyStateMachine>(core, {
     context: ({ input }: { input: InputFrom<Extended<Core, Types>> }) =>
       context(coreContext({ input }), input),

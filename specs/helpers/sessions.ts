@@ -18,7 +18,7 @@ export function losingSession<Chart extends AnyStateMachine>(
   chart: Chart,
   ending: (context: ContextFrom<Chart>) => EventObject,
 ): Chart {
-  /* eslint-disable no-restricted-syntax -- XState's types leave out the first event, and know no context of a generic chart. */
+  /* oxlint-disable faultline/no-cast -- XState's types leave out the first event, and know no context of a generic chart. */
   const endSessionIfRestarted = enqueueActions(({ context, event, enqueue }) => {
     if ('input' in event && hasRestarted(event.input as object))
       enqueue.raise(ending(context as ContextFrom<Chart>));
@@ -26,7 +26,7 @@ export function losingSession<Chart extends AnyStateMachine>(
   return alterChart<AnyStateMachine>(chart.provide({ actions: { endSessionIfRestarted } }), {
     entry: 'endSessionIfRestarted',
   }) as Chart;
-  /* eslint-enable no-restricted-syntax */
+  /* oxlint-enable faultline/no-cast */
 }
 
 /** Whether this input, or a context that copies it, belongs to a restarted process. */

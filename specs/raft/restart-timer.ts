@@ -10,6 +10,6 @@ import { raise } from 'xstate';
  */
 export function restartTimer(delay: string, stateId: string) {
   const id = `xstate.after.${delay}.${stateId}`;
-  // eslint-disable-next-line no-restricted-syntax -- XState's types leave out the events of `after`.
+  // oxlint-disable-next-line faultline/no-cast -- XState's types leave out the events of `after`.
   return sharedEffect<object>(raise({ type: id } as never, { id, delay: delay as never }));
 }

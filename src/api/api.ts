@@ -81,7 +81,7 @@ export {
 } from '../protocol/send.ts';
 export { historyIn, linearizable, type Heard, type Told } from '../protocol/linearizable.ts';
 export { observer, type Rules } from '../protocol/observer.ts';
-export { withAnswer, withCall, type History, type Operation } from '../protocol/history.ts';
+export type { History, Operation } from '../protocol/history.ts';
 
 // Check it.
 export { check, checkSync, CheckRun } from '../check/check.ts';
@@ -93,7 +93,6 @@ export type { RunBound } from '../engine/verdict/run-bound.ts';
 export type { Livelock, Scope } from '../engine/verdict/verdict.ts';
 export type { SearchName, SearchReport } from '../searches/outcome.ts';
 export type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts';
-export { searchWorkers } from '../searches/plain/parallel-rounds.ts';
 export type { Workers } from '../engine/explore/workers.ts';
 export type { IdleMessages, IdleType, StateProfile } from '../check/coverage/state-profile.ts';
 export type { ValueCount } from '../searches/value-counts.ts';
@@ -143,7 +142,7 @@ export {
   type GraphOptions,
   type StateGraph,
 } from '../traces/simulation/state-graph.ts';
-export { FaultlineError, errorCodes, type ErrorCode } from '../base/errors.ts';
+export { FaultlineError, type ErrorCode } from '../base/errors.ts';
 export { SpecError, type Trace, type TraceStep } from '../engine/verdict/trace.ts';
 
 // Save and replay traces.
@@ -160,12 +159,7 @@ export { abstractTrace, type AbstractStep, type AbstractTrace } from '../engine/
 
 // Compare logs with the protocol.
 export type { FollowedStep } from '../traces/logs/explain-event.ts';
-export {
-  isExplained,
-  LogFollower,
-  type FollowOptions,
-  type Unexplained,
-} from '../traces/logs/follow-log.ts';
+export { LogFollower, type FollowOptions, type Unexplained } from '../traces/logs/follow-log.ts';
 export type {
   LoggedMessage,
   LoggedProcess,
@@ -175,7 +169,7 @@ export type {
   SendVerdict,
 } from '../protocol/log-rules.ts';
 export { modelForLogs, type LoggedEvent, type OptionalKind } from '../traces/logs/logged-event.ts';
-export { LogMerger, traceOfLog } from '../traces/logs/merge-logs.ts';
+export { LogMerger } from '../traces/logs/merge-logs.ts';
 
 // Print results.
 export {

@@ -1,6 +1,6 @@
 /**
  * The internal names that our tests, page generators and bundled specs import as `#faultline/internal`. Any version can change
- * them. A built spec gets only those that `for-specs.ts` exports, too. Users see only the deprecated names in `index.ts`.
+ * them. A built spec gets only those that `for-specs.ts` exports, too.
  *
  * @module
  * @internal
@@ -79,3 +79,8 @@ export {
 } from '../protocol/late-requests.ts';
 export { requireShape, shape, type Shape } from '../protocol/shape.ts';
 export { assignmentOf, eventsEmittedBy } from '../engine/xstate.ts';
+export { withAnswer, withCall } from '../protocol/history.ts';
+export { searchWorkers } from '../searches/plain/parallel-rounds.ts';
+export { errorCodes } from '../base/errors.ts';
+export { isExplained } from '../traces/logs/follow-log.ts';
+export { traceOfLog } from '../traces/logs/merge-logs.ts';

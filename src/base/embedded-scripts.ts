@@ -2,7 +2,7 @@
  * Scripts that run in another thread or in a page, as text. So they need no file of the package, even after a user's
  * bundler has moved it. Each is an ordinary source file. A build replaces this module by one that contains the texts.
  */
-import type * as Esbuild from '#esbuild';
+import type * as Esbuild from 'esbuild';
 
 /** Imports of Node's modules would keep the sources from loading in a browser. */
 declare const process: {
@@ -21,9 +21,6 @@ export const signalScript = bundleOnce('../cli/signal-thread.ts', 'node');
 
 /** The script of the thread that ends a child process with its parent. */
 export const lifelineScript = bundleOnce('../cli/load/processes/lifeline-thread.ts', 'node');
-
-/** The script of a thread that imports the module whose URL is its last argument. */
-export const importScript = bundleOnce('../cli/cluster/import-thread.ts', 'node');
 
 /** The script of the thread that ends a program's endless step. */
 export const watchdogScript = bundleOnce('../testing/programs/watchdog-thread.ts', 'node');
@@ -53,7 +50,7 @@ function bundle(path: string, platform: keyof typeof formats): string {
     bundle: true,
     platform,
     format: formats[platform],
-    target: 'es2022',
+    target: 'es2025',
     minify: platform === 'browser',
     write: false,
   });

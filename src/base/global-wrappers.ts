@@ -124,7 +124,6 @@ export function wrapInvisibly<Original extends AnyFunction>(
     return property;
   };
   function toString(this: unknown): string {
-    // eslint-disable-next-line faultline/no-function-text -- This passes the text on without reading it.
     return this === wrapper ? original.toString() : original.toString.call(this);
   }
   const wrapper: Original = new Proxy<Original>(target, {

@@ -1,5 +1,3 @@
-// Users save the seeds of walks and races, so the results of these functions must never change.
-
 /**
  * A pseudorandom number generator that produces the same sequence for a seed on every machine.
  *

@@ -96,7 +96,6 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   only: true,
   keepGoing: true,
   search: true,
-  shorten: true,
   symmetry: true,
   symbolic: true,
   compareAll: true,

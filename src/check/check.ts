@@ -14,7 +14,7 @@ import { allPolicies } from './schedule/all-policies.ts';
 import { ignoredModes, modesIn, searchModes } from '../searches/modes.ts';
 import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { CheckOutcome, Search, CheckResult } from './result.ts';
-import type { AsyncCheckOptions, CheckOptions, InternalCheckOption } from '../searches/options.ts';
+import type { AsyncCheckOptions, CheckOptions } from '../searches/options.ts';
 
 export { CheckRun };
 
@@ -39,16 +39,6 @@ export function checkSync(protocol: Protocol, options: CheckOptions = {}): Check
  *
  * @returns The result. If `options.signal` interrupts the check, the result so far.
  */
-export function check(
-  protocol: Protocol,
-  options?: Omit<AsyncCheckOptions, InternalCheckOption>,
-): Promise<CheckResult>;
-/**
- * The signature of `check` that also takes the internal options. An editor only offers those of the first signature.
- *
- * @internal
- */
-export function check(protocol: Protocol, options?: AsyncCheckOptions): Promise<CheckResult>;
 export async function check(
   protocol: Protocol,
   options: AsyncCheckOptions = {},

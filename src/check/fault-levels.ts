@@ -15,7 +15,7 @@ import { readOptions, withPauses } from './given-options.ts';
 import type { BoundOffer } from './offer.ts';
 import { runCheck } from './plan.ts';
 import { requireCompatible } from '../searches/modes.ts';
-import type { AsyncCheckOptions, InternalCheckOption } from '../searches/options.ts';
+import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { CheckResult, CheckOutcome, FaultLevel } from './result.ts';
 
 /** The results of checks with at most 0, 1, 2 … faults. */
@@ -38,7 +38,7 @@ export interface FaultLevels {
    * `holds in bounds`.
    */
   readonly properties: readonly PropertyResult[];
-  /** The full result of the check with the highest limit on faults, from which a report takes its doubts. @internal */
+  /** The full result of the check with the highest limit on faults, from which a report takes its doubts. @hidden */
   readonly last?: CheckResult;
 }
 
@@ -67,20 +67,6 @@ export interface FaultLevelOptions extends AsyncCheckOptions {
  * @example
  * const { levels, verdict } = await checkFaultLevels(twoPhaseCommit, { size: 'tiny', faultsMax: 1 });
  */
-export function checkFaultLevels(
-  protocol: Protocol,
-  options: Omit<FaultLevelOptions, InternalCheckOption>,
-): Promise<FaultLevels>;
-/**
- * The signature of `checkFaultLevels` that also takes the internal options. An editor only offers those of the first
- * signature.
- *
- * @internal
- */
-export function checkFaultLevels(
-  protocol: Protocol,
-  options: FaultLevelOptions,
-): Promise<FaultLevels>;
 export async function checkFaultLevels(
   protocol: Protocol,
   options: FaultLevelOptions,

@@ -38,7 +38,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   /**
    * Present if the check has given up because no search was likely to finish. Its `ending` is then `statesMax`.
    *
-   * @internal
+   * @hidden
    */
   readonly hasGivenUp?: true;
   /** What has kept the zone search from a proof, if the user can remove it by changing the spec. @internal */
@@ -54,7 +54,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   /**
    * For the last check of `checkFaultLevels`: the results with fewer faults, and how many faults the model allows.
    *
-   * @internal
+   * @hidden
    */
   readonly faultLevels?: {
     readonly earlier: readonly FaultLevel[];

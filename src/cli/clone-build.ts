@@ -53,7 +53,7 @@ export async function updateBuild(...parts: readonly BuildPart[]): Promise<void>
   const patience = stale.includes('lab') ? ' This can take a minute.' : '';
   process.stderr.write(`Building from the current sources: ${stale.join(', ')}.${patience}\n`);
   const failure = await new Promise<string | undefined>((resolve) => {
-    const argv = ['--import', 'tsx', script, ...stale];
+    const argv = [script, ...stale];
     execFile(process.execPath, argv, { cwd: packageFolder }, (error, _, stderr) =>
       resolve(error === null ? undefined : stderr.trim() || error.message),
     );

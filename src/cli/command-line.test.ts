@@ -73,12 +73,6 @@ parameter of that name.
 `,
   },
   {
-    line: 'check two-phase-commit --loss 1 --drops 1',
-    says: `[FL601] --loss and --drops are the same option.
-  Fix: write only one of them.
-`,
-  },
-  {
     line: 'check two-phase-commit --zzz',
     says: `[FL601] "check" has no option "--zzz", and "two-phase-commit" has no parameter
 of that name.

@@ -1,13 +1,8 @@
 import { existsSync } from 'node:fs';
 import { FaultlineError } from '../base/errors.ts';
 import { commands, type Command } from './command-table.ts';
+import { listOptions, type CommandDeclaration } from './options/declaration.ts';
 import {
-  listOptions,
-  type CommandDeclaration,
-  type OptionDeclaration,
-} from './options/declaration.ts';
-import {
-  flagOf,
   secondName,
   writtenOption,
   type CommandInput,
@@ -152,7 +147,7 @@ function parseFor(
   const isFree = (name: string) => !parameters.includes(name);
   const own = (command === undefined ? [] : listOptions(command))
     .filter(([, { value }]) => value === undefined)
-    .flatMap(([name, option]) => namesOf(name, option));
+    .map(([name]) => name);
   // Without help, `--all` can only be a parameter.
   const isHelp = argv.some((word) => ['help', '--help', '-h'].includes(word));
   const switches = new Set([
@@ -163,10 +158,6 @@ function parseFor(
   const letters = new Map([['h', 'help']]);
   if (isFree('v') && isFree('version')) letters.set('v', 'version');
   return parseArgv(argv, { switches, letters, parameters });
-}
-
-function namesOf(name: string, { alias }: OptionDeclaration): readonly string[] {
-  return alias === undefined ? [name] : [name, alias];
 }
 
 async function find(name: string | undefined): Promise<Command | undefined> {
@@ -244,27 +235,25 @@ function inputOf(
 ): AnyInput {
   const { args, options: all } = parseFor(command, argv, parameters);
   const declared = listOptions(command);
-  const owners = new Map(
-    declared.flatMap(([key, option]) => namesOf(key, option).map((name) => [name, key] as const)),
-  );
-  const uses = new Map<string, WrittenOption[]>();
+  const names = declared.map(([name]) => name);
+  const written = new Map<string, WrittenOption>();
   const others = new Map<string, WrittenValue>();
   for (const [typed, value] of all) {
     const name = typed.startsWith(secondName('')) ? typed.slice(secondName('').length) : typed;
-    const key = parameters.includes(typed) ? undefined : owners.get(name);
-    if (key === undefined) others.set(findParameter(parameters, typed) ?? typed, value);
-    else {
-      const before = uses.get(key) ?? [];
-      const use = { name, value };
-      // The name of a switch wins over its alias.
-      uses.set(key, name === key ? [use, ...before] : [...before, use]);
-    }
+    const before = written.get(name)?.value;
+    if (parameters.includes(typed) || !names.includes(name))
+      others.set(findParameter(parameters, typed) ?? typed, value);
+    else
+      written.set(name, {
+        name,
+        value: before === undefined ? value : withRepetition(before, value),
+      });
   }
   const options = {};
   for (const [key, option] of declared) {
     Object.defineProperty(options, key, {
       enumerable: true,
-      get: () => readOption(option, uses.get(key) ?? []),
+      get: () => (written.has(key) ? option.read(written.get(key)!.value, key) : undefined),
     });
   }
   const [, ...named] = args;
@@ -273,9 +262,9 @@ function inputOf(
     argument: named[0] ?? '',
     arguments: named,
     options,
-    written: Object.fromEntries([...uses].map(([key, all]) => [key, joinUses(all)])),
+    written: Object.fromEntries(written),
     parameters: Object.fromEntries(others),
-    known: [...owners.keys()].map((name) => (parameters.includes(name) ? secondName(name) : name)),
+    known: names.map((name) => (parameters.includes(name) ? secondName(name) : name)),
     argv,
     withParameters: (names) => {
       const given = inputOf(command, argv, names);
@@ -291,31 +280,10 @@ function findParameter(parameters: readonly string[], typed: string): string | u
   return parameters.includes(typed) ? typed : parameters.find((name) => camelCase(name) === typed);
 }
 
-/** The value of an option, from its uses under its name, its second name and its alias. */
-function readOption(option: OptionDeclaration, uses: readonly WrittenOption[]): unknown {
-  const written = joinUses(uses);
-  if (written === undefined) return undefined;
-  const other = uses.find(({ name }) => name !== written.name);
-  if (other === undefined || option.value === undefined)
-    return option.read(written.value, written.name);
-  throw new FaultlineError(
-    'FL601',
-    `${flagOf(written.name)} and ${flagOf(other.name)} are the same option.`,
-    'write only one of them.',
-  );
-}
-
-/** The first use of an option, with all values that it has under that name. */
-function joinUses([first, ...more]: readonly WrittenOption[]): WrittenOption | undefined {
-  if (first === undefined) return undefined;
-  const repeated = more.filter(({ name }) => name === first.name).map(({ value }) => value);
-  return { name: first.name, value: repeated.reduce(withRepetition, first.value) };
-}
-
 /** Rejects `--json=yes`, even if the command never reads the switch. */
 function requireNoValue(command: Command, { written, known, argv }: AnyInput): void {
-  for (const [key, option] of listOptions(command)) {
-    const { name = key, value } = written[key] ?? {};
+  for (const [name, option] of listOptions(command)) {
+    const value = written[name]?.value;
     if (option.value !== undefined || typeof value !== 'string') continue;
     throw takesNoValue(writtenOption(argv, known.includes(name) ? name : secondName(name)), value);
   }

@@ -3,7 +3,6 @@ import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createBrotliDecompress, createGunzip } from 'node:zlib';
 import { FaultlineError } from '../base/errors.ts';
-import { decodeChunks } from '../report/decode-text.ts';
 import { shellWord } from '../report/text-layout.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { arrayElements, eventLengthMax, startsArray, type EventText } from './log-array.ts';
@@ -284,7 +283,9 @@ async function* linesOf(file: string, chunks: AsyncIterable<string>): AsyncGener
 
 async function* chunksOf(file: string, onCut: OnCut): AsyncGenerator<string> {
   try {
-    yield* decodeChunks(bytesOf(file, onCut));
+    const decoder = new TextDecoder();
+    for await (const bytes of bytesOf(file, onCut)) yield decoder.decode(bytes, { stream: true });
+    yield decoder.decode();
   } catch (error) {
     throw unreadable(file, error);
   }

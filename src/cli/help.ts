@@ -72,9 +72,10 @@ function commandHelp(
       '',
       title,
       ...columns(
-        Object.entries(options)
-          .filter(([, { isHidden }]) => isHidden !== true)
-          .map(([name, option]) => [flagsOf(name, option, parameters), option.says]),
+        Object.entries(options).map(([name, option]) => [
+          flagsOf(name, option, parameters),
+          option.says,
+        ]),
       ),
     ]),
     ...(more === '' ? [] : ['', ...wrap(`--help --all shows more: ${more}.`, widthMax)]),

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { createColors } from 'picocolors';
+import { styleText } from 'node:util';
 import { terminalText, type TextOptions } from '../report/text-layout.ts';
 
 /** An output stream, which may be a terminal. */
@@ -34,22 +34,22 @@ export function textOptions(
 ): TextOptions {
   const color = given?.options.color;
   const ascii = given?.options.ascii;
-  const isColored = color ?? showsColors(stream);
+  // Node leaves a text as it is if the stream or the environment rules out colors.
+  const isColored = color ?? styleText('red', '', { stream: stream as NodeJS.WriteStream }) !== '';
   if (isColored) colored.add(stream);
-  const { green, red, yellow, dim, bold } = createColors(isColored);
+  const styled = (format: Parameters<typeof styleText>[0]) => (text: string) =>
+    isColored ? styleText(format, text, { validateStream: false }) : text;
   return {
     columns: Math.max(40, stream.isTTY === true ? (stream.columns ?? 80) : 80),
     unicode: ascii !== true && showsUnicode(),
-    palette: { good: green, bad: red, warn: yellow, dim, strong: bold },
+    palette: {
+      good: styled('green'),
+      bad: styled('red'),
+      warn: styled('yellow'),
+      dim: styled('dim'),
+      strong: styled('bold'),
+    },
   };
-}
-
-/** Whether to use colors: only on a terminal that has them, unless NO_COLOR is set (https://no-color.org). */
-function showsColors({ isTTY }: Output): boolean {
-  const { NO_COLOR = '', FORCE_COLOR = '', TERM } = process.env;
-  if (NO_COLOR !== '') return false;
-  if (FORCE_COLOR !== '') return FORCE_COLOR !== '0';
-  return isTTY === true && TERM !== 'dumb';
 }
 
 /** Whether to use Unicode: always, except in a C locale and on the Linux console. */

@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import type { Plugin } from '#esbuild';
+import type { Plugin } from 'esbuild';
 import { isClone } from './clone-build.ts';
 import { modulePath, packageFolder } from '../base/package-files.ts';
 import { FaultlineError } from '../base/errors.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, extname, join, relative, resolve } from 'node:path';
-import { build, type Loader, type Plugin } from '#esbuild';
+import { build, type Loader, type Plugin } from 'esbuild';
 import { ownFolder } from '../base/package-files.ts';
 import { FaultlineError } from '../base/errors.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';

@@ -87,14 +87,6 @@ export interface DocumentResult {
  * @throws FaultlineError `FL103` for a size, `FL105` for a mutation that it does not have; `FL601` for a chart that is too large for a picture, `FL604` for a file that cannot be written, `FL605` for one that is in the way;
  * SpecError for an error in a chart or a property.
  */
-export function documentProtocol(
-  options: Omit<
-    DocumentOptions,
-    'results' | 'written' | 'onDisk' | 'variables' | 'turn' | 'pool' | 'lengths'
-  >,
-): Promise<DocumentResult>;
-/** Also takes the internal options. An editor offers only those of the first signature. @internal */
-export function documentProtocol(options: DocumentOptions): Promise<DocumentResult>;
 export async function documentProtocol(options: DocumentOptions): Promise<DocumentResult> {
   const { protocol, file, readme, folder, versions, selection, writes, onDisk = atOnce } = options;
   const recorded = readRecorded(options.results);

@@ -10,21 +10,9 @@ export {
   type DocumentResult,
   documentation,
   type Documented,
-  performDocsTask,
 } from './document-protocol.ts';
 export type { CatchingSizes } from './catching-sizes.ts';
-export { contentKey, requireSameFile } from './cache.ts';
-export { groupedDigits, image, proseOf } from './markdown.ts';
 export {
-  hasProtocolSections,
-  sectionsOf,
-  withSection,
-  withSections,
-  type MutationResults,
-  type SizeResult,
-} from './sections.ts';
-export {
-  gapTexts,
   inOrder,
   questionsOf,
   study,
@@ -33,13 +21,4 @@ export {
   type Study,
   type StudyOptions,
 } from './study.ts';
-export { planFiles, writeFiles, type PlannedFile } from './output.ts';
-export { presentPages } from './present-pages.ts';
-export {
-  indexPage,
-  machineFiles,
-  machineSvg,
-  type IndexedProtocol,
-  type MachinePage,
-} from './machine-page.ts';
-export { aboutMachine, machineTables } from './machine-tables.ts';
+export type { PlannedFile } from './output.ts';

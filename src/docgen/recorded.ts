@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildSync } from '#esbuild';
+import { buildSync } from 'esbuild';
 import type { Doubt } from '../check/doubts.ts';
 import type { PropertyResult, SearchResult, Verdict } from '../engine/verdict/verdict.ts';
 import type { Protocol } from '../protocol/protocol.ts';

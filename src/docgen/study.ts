@@ -53,7 +53,7 @@ export interface Found {
   readonly steps: ReadonlyMap<string, CountedSteps>;
   /** The searches for mutations in the verified sizes, by names such as `mutation no-log in size tiny`. */
   readonly trials?: ReadonlyMap<string, TrialOutcome>;
-  /** The recorded results that have replaced searches. @internal */
+  /** The recorded results that have replaced searches. @hidden */
   readonly recorded?: RecordedResults | undefined;
 }
 
@@ -84,7 +84,7 @@ export interface Study {
   readonly mutations: readonly CheckJson[];
   /** For each of these mutations, one of the sizes that catches it. `defaults` stands for a protocol without sizes. */
   readonly caughtIn?: CatchingSizes;
-  /** The recorded results of a bundled protocol. @internal */
+  /** The recorded results of a bundled protocol. @hidden */
   readonly recorded?: RecordedResults | undefined;
   /** The charts as the source files have them, for the comments on their states. @internal */
   readonly written?: readonly CommentedChart[] | undefined;
@@ -152,12 +152,6 @@ export function questionsOf(protocol: Protocol, selection: Selection = {}): read
  *
  * @throws SpecError for an error in a chart or a property.
  */
-export function study(
-  protocol: Protocol,
-  options: Omit<StudyOptions, 'variables' | 'recorded' | 'pool' | 'lengths'>,
-): Promise<Required<Found>>;
-/** Also takes the internal options. An editor offers only those of the first signature. @internal */
-export function study(protocol: Protocol, options: StudyOptions): Promise<Required<Found>>;
 export async function study(protocol: Protocol, given: StudyOptions): Promise<Required<Found>> {
   let isOver = false;
   // After an error, the other jobs of a pool are not needed.

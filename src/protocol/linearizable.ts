@@ -137,7 +137,7 @@ export function historyChart(rules: HistoryRules): AnyStateMachine {
   return chart;
 }
 
-/** How a monitor made by {@link linearizable} reads observations and judges them. @internal */
+/** How a monitor made by {@link linearizable} reads observations and judges them. @hidden */
 export interface HistoryRules {
   readonly kind: 'history';
   readonly says: string;

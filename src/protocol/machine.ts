@@ -37,9 +37,6 @@ export interface MachineNotes {
   readonly types?: MachineTypes | undefined;
 }
 
-/** The keys of {@link MachineNotes} that only Faultline's own callers set. @internal */
-export type InternalNote = 'isOutOfTime' | 'unloaded' | 'madeWith' | 'types';
-
 /**
  * The declared types of the values that reach a machine.
  *

@@ -54,7 +54,7 @@ import { isObject } from './records.ts';
 import { declaredNames } from './stimulus-objects.ts';
 import type { Budgets } from './budgets.ts';
 
-/** Chooses among the stimuli of one local state. It gives the same answer each time. @internal */
+/** Chooses among the stimuli of one local state. It gives the same answer each time. @hidden */
 export type StimulusSample = (all: readonly NamedStimulus[]) => readonly NamedStimulus[];
 
 /** One process of a model: its chart and its inputs. */
@@ -141,7 +141,7 @@ export interface Model {
   readonly time: Time;
   /** The budgets for work that a check applies. The model of a trace has none. */
   readonly budgets?: Budgets;
-  /** Gives the processes clocks even if `time` has no horizon. @internal */
+  /** Gives the processes clocks even if `time` has no horizon. @hidden */
   readonly clocks?: Clocks | undefined;
   /**
    * With shortened ticks and a budget for drift: how many ticks one clock can gain or lose in one error. Two clocks can't share an
@@ -152,7 +152,7 @@ export interface Model {
   readonly hasFreeOffsets?: true;
 }
 
-/** The clocks of a model. Without `ages` and a horizon, they advance forever, as in a trace. @internal */
+/** The clocks of a model. Without `ages` and a horizon, they advance forever, as in a trace. @hidden */
 export interface Clocks {
   /** If present, the clocks stand still, and stored times age instead. */
   readonly ages?: Ages | undefined;
@@ -162,7 +162,7 @@ export interface Clocks {
   readonly skipsWaits?: boolean;
 }
 
-/** How precisely a model knows the times in its past. All durations are in milliseconds. @internal */
+/** How precisely a model knows the times in its past. All durations are in milliseconds. @hidden */
 export interface Ages {
   /** Ages up to this are exact. */
   readonly exactAgeMs: number;

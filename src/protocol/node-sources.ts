@@ -13,7 +13,7 @@ export const nodeSources: Readonly<Record<string, Readonly<Record<string, FixedS
     randomFillSync: (buffer: unknown) => buffer,
     randomInt: (...range: number[]) => {
       const [min = 0, max = 0] = range.length === 1 ? [0, ...range] : range;
-      // eslint-disable-next-line no-restricted-properties -- A check replaces it with its own source.
+      // oxlint-disable-next-line no-restricted-properties -- A check replaces it with its own source.
       return min + Math.floor(Math.random() * (max - min));
     },
     randomUUID: () => '00000000-0000-4000-8000-000000000000',

@@ -11,7 +11,7 @@ import { withClocksReplaced, withoutClock, type Outcome } from './without-clock.
  * A policy also keeps what the steps have shown about the chart. Each model makes its own policies, so a check never
  * changes a later one.
  *
- * @internal
+ * @hidden
  */
 export interface ProcessPolicy {
   /** Runs the chart's code for one step. Decides what the clock, random numbers and globals give it. */
@@ -69,7 +69,7 @@ interface ComparisonEffort {
   readonly usesProof: boolean;
 }
 
-/** A guard that XState evaluates. @internal */
+/** A guard that XState evaluates. @hidden */
 export interface GuardCall {
   readonly name: string;
   readonly guard: (...given: unknown[]) => unknown;

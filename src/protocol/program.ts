@@ -57,7 +57,7 @@ export type StartProgram<State extends object = object> = (
   host: ProgramHost,
 ) => ProgramHandlers<State> | void | Promise<ProgramHandlers<State> | void>;
 
-/* eslint-disable @typescript-eslint/no-explicit-any -- Like the result of `JSON.parse`, this data has a type that only its user knows. */
+/* oxlint-disable typescript/no-explicit-any -- Like the result of `JSON.parse`, this data has a type that only its user knows. */
 
 /** The surroundings of one process of a {@link program}. */
 export interface ProgramHost extends ProcessInfo {
@@ -153,7 +153,7 @@ export type ProgramChart<State extends object> = StateMachine<
   any
 >;
 
-/* eslint-enable @typescript-eslint/no-explicit-any */
+/* oxlint-enable typescript/no-explicit-any */
 
 /** The code of a role that was made by {@link program}, with its options. */
 export interface Program extends Pick<ProgramOptions, 'typeOf' | 'throws' | 'calmMs'> {

@@ -77,8 +77,6 @@ type ChosenStimuli<Chart, Type> = Chart extends AnyStateMachine
 type StimuliOf<Chart extends AnyStateMachine, Type> =
   | readonly (Stimulus<Chart, Fixed<Type>> | KeepsLiterals)[]
   | ChosenStimuli<Chart, Fixed<Type>>
-  // TypeScript 5.0 needs this for options that a generic function passes on.
-  | ChosenStimuli<Chart, never>
   | InferredFrom<Type>;
 
 /** In a list that is made outside the call of `role`, each `type` is any string. A check refuses one that the chart lacks. */
@@ -157,7 +155,7 @@ export interface ActorAnswers<Output = unknown, Value = unknown> {
   readonly receives?: readonly EventObject[];
 }
 
-/* eslint-disable @typescript-eslint/no-unused-vars -- Only the fourth type parameter matters. */
+/* oxlint-disable no-unused-vars -- Only the fourth type parameter matters. */
 /** The actors in `setup({ actors })` of a chart and of its child machines. */
 type ActorIn<Chart> =
   Chart extends StateMachine<
@@ -178,7 +176,7 @@ type ActorIn<Chart> =
   >
     ? Actor | (Actor extends { readonly logic: infer Logic } ? ActorIn<Logic> : never)
     : never;
-/* eslint-enable @typescript-eslint/no-unused-vars */
+/* oxlint-enable no-unused-vars */
 
 type AnswersOf<Actor> = Actor extends { readonly logic: infer Logic extends AnyActorLogic }
   ? ActorAnswers<OutputFrom<Logic>, ValueIn<SnapshotFrom<Logic>>>

@@ -26,7 +26,6 @@ type Body<Emitted> =
   | (Emitted extends { readonly to: ProcessId }
       ? Omit<Emitted, 'to'> | WithUndefined<Omit<Emitted, 'to'>>
       : never)
-  // As a branch of the test above, this would make TypeScript 5.0 widen the `type` of a computed message.
   | (EventObject extends Emitted ? AnyEventObject : never);
 
 /**

@@ -107,7 +107,7 @@ export type ServerChart<
   MoreEvents extends EventObject = never,
 > =
   Chart extends StateMachine<
-    // eslint-disable-next-line @typescript-eslint/no-unused-vars -- It is replaced.
+    // oxlint-disable-next-line no-unused-vars -- It is replaced.
     infer _Context,
     infer Event,
     infer Children,
@@ -119,7 +119,7 @@ export type ServerChart<
     infer Tag,
     infer Input,
     infer Output,
-    // eslint-disable-next-line @typescript-eslint/no-unused-vars -- It is replaced.
+    // oxlint-disable-next-line no-unused-vars -- It is replaced.
     infer _Emitted,
     infer Meta,
     infer Schema

@@ -1,4 +1,5 @@
 /** Colors a text for a terminal, or returns it unchanged. */
+import { eastAsianWidth } from 'get-east-asian-width';
 export type Paint = (text: string) => string;
 
 /** The colors of a report. */
@@ -209,14 +210,11 @@ function indented(first: string, lines: readonly string[]): readonly string[] {
   return lines.map((line, index) => (index === 0 ? first : indent) + line);
 }
 
-const wide =
-  /[\p{Emoji_Presentation}\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]/u;
 const mark = /[\p{Mn}\p{Me}\u200b-\u200d\ufe0f]/u;
 
 /** The width of a character in a terminal: 0, 1 or 2 columns. */
 export function widthOfCharacter(character: string): number {
-  if (mark.test(character)) return 0;
-  return wide.test(character) ? 2 : 1;
+  return mark.test(character) ? 0 : eastAsianWidth(character.codePointAt(0) ?? 0);
 }
 
 /** The width of a text in a terminal, in columns. The text must have no colors. */

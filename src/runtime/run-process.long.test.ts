@@ -5,7 +5,6 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, fromPromise, setup } from 'xstate';
 import {
   defineProtocol,
-  isExplained,
   LogFollower,
   modelForLogs,
   reply,
@@ -16,6 +15,7 @@ import {
   type Received,
   type Sent,
 } from '#faultline';
+import { isExplained } from '#faultline/internal';
 import {
   fileStorage,
   memoryNetwork,

@@ -109,9 +109,6 @@ const reportEveryMs = 60_000;
  * @throws FaultlineError `FL701` for an unknown process or missing storage; `FL702` for a log that can't be read or is
  * that of another process; `FL703` if the process is running already.
  */
-export function runProcess(options: Omit<RunOptions, 'now'>): Promise<RunningProcess>;
-/** Also takes the internal options. An editor offers only those of the first signature. @internal */
-export function runProcess(options: RunOptions): Promise<RunningProcess>;
 export function runProcess(options: RunOptions): Promise<RunningProcess> {
   return startProcess(options);
 }

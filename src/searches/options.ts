@@ -57,8 +57,6 @@ export interface CheckOptions
    * default, one thread searches.
    */
   readonly workers?: SearchOptions['workers'] | number | 'auto';
-  /** Has no effect on a check. Only `walk` can leave its counterexamples unshortened. */
-  readonly shorten?: boolean | undefined;
   /**
    * Merges states that differ only by a permutation of processes whose role is declared `symmetric`. False by
    * default. Liveness properties then stay undecided.
@@ -131,16 +129,6 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
    */
   readonly endsAtProof?: boolean | undefined;
 }
-
-/** The keys of {@link AsyncCheckOptions} that only Faultline's own callers set. @internal */
-export type InternalCheckOption =
-  | 'reportsWholeSlices'
-  | 'isTimeUp'
-  | 'timeUsed'
-  | 'isBrief'
-  | 'mutant'
-  | 'agesFirst'
-  | 'endsAtProof';
 
 /** The options that say which findings about a machine count as errors. */
 export interface FindingOptions {

@@ -1,5 +1,5 @@
 // `faultline/testing` for `require`, as in Jest. It loads without XState, too.
-/* eslint-disable @typescript-eslint/no-require-imports, no-restricted-exports -- This becomes CommonJS, with one value as its exports. */
+/* oxlint-disable typescript/no-require-imports, no-restricted-exports -- This becomes CommonJS, with one value as its exports. */
 import type * as fallback from './races-only.ts';
 
 export default hasXState()

@@ -16,14 +16,7 @@ it('ends checks before the heap is full, and ignores their garbage in later chec
     });
     for (const eventsMax of [30, 8]) console.log(checkSync(protocol, { eventsMax }).ending);
     for (const eventsMax of [30, 8]) console.log((await check(protocol, { eventsMax })).ending);`;
-  const argv = [
-    '--max-old-space-size=96',
-    '--import',
-    'tsx',
-    '--input-type=module',
-    '--eval',
-    script,
-  ];
+  const argv = ['--max-old-space-size=96', '--input-type=module', '--eval', script];
   expect(spawnSync(process.execPath, argv, { encoding: 'utf8' }).stdout).toBe(
     'bytesMax\ncomplete\n'.repeat(2),
   );

@@ -1,4 +1,4 @@
-/* eslint-disable no-restricted-syntax -- Concurrent tests are the subject here, and each uses its own `expect`. */
+/* oxlint-disable faultline/no-concurrent-test -- Concurrent tests are the subject here, and each uses its own `expect`. */
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -53,7 +53,7 @@ it('tells the concurrent tests of node:test apart', () => {
         it('test', { timeout }, () => sleep(5).then(() => assert.equal(currentTimeout().ms, timeout)));
       }
     });`;
-  const argv = ['--import', 'tsx', '--input-type=module', '--eval', script];
+  const argv = ['--input-type=module', '--eval', script];
   expect(spawnSync(process.execPath, argv, { encoding: 'utf8' }).stdout).toContain('pass 3');
 });
 

@@ -78,16 +78,16 @@ setup({ types: { events: {} as Received<Row<Job>>, emitted: {} as Sent<Update> }
   ],
 });
 
-// Programs read statements without tests for `undefined`, as an adapter to a real database does.
+// Programs read statements, as an adapter to a real database does.
 type Cell = Fields[string];
 interface Audited extends Update {
   readonly user: string;
 }
-export const written = ({ set }: Audited | UpdateRows): Fields => set;
-export const pairs = ({ set }: Update): (readonly [string, Cell])[] =>
+export const written = ({ set = {} }: Audited | UpdateRows): Fields => set;
+export const pairs = ({ set = {} }: Update): (readonly [string, Cell])[] =>
   Object.entries(set).map(([name, cell]) => [name, cell]);
 export const conditions = ({ where = [] }: Update): RowCondition[] => [where].flat();
-// oxlint-disable-next-line typescript/no-unsafe-return -- Older programs do this, and must compile.
+// oxlint-disable-next-line typescript/no-unsafe-return -- An untyped condition holds `any`.
 export const tests = (condition: RowCondition): (Cell | ColumnTest)[] => Object.values(condition);
 const alternatives = [{ owner: null }, { until: { lt: 5 } }];
 export const either: RowCondition[] = alternatives;

@@ -16,7 +16,7 @@ describe('a file of any project', () => {
     ['TypeScript in a CommonJS project', 'old/order.ts'],
     ['CommonJS', 'old/order.cjs'],
     ['in a folder with ? and # in its name', 'what? #1/order.mts'],
-    ['JSON in UTF-16', 'order.json'],
+    ['JSON with a byte order mark', 'order.json'],
     ['a program that starts its machine, fails and exits', 'program.ts'],
   ])('is checked: %s', async (_, file) => {
     const { code, stdout } = await faultline(['check', file], { cwd: folder });

@@ -5,8 +5,8 @@ const fixtures = 'model-tests/sample-specs';
 const pingPong = `${fixtures}/ping-pong.ts`;
 
 describe('faultline check', () => {
-  it('finds the same with --depth-first', async () => {
-    const words = ['check', pingPong, '--mutation', 'twoBalls', '--depth-first', '--verbose'];
+  it('finds the same with --low-memory', async () => {
+    const words = ['check', pingPong, '--mutation', 'twoBalls', '--low-memory', '--verbose'];
     const { code, stdout, stderr } = await faultline([...words, '--no-shorten']);
     expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
     expect(stdout).toContain(' generated, depth 3; ');

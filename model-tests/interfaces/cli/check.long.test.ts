@@ -102,7 +102,7 @@ To explore it in the lab, start \`npx faultline lab model-tests/sample-specs/pin
       'ping-pong',
       '--mutation',
       'first-pong-wins',
-      '--duplicates',
+      '--duplication',
       'unbounded',
     ];
     const { stdout } = await faultline(words);
@@ -215,7 +215,7 @@ describe('options of faultline check', () => {
   });
 
   it('set a parameter if there is one of that name, and a fault otherwise', async () => {
-    const parameter = ['two-phase-commit', '--participants', '1', '--crashes', '2', '--drops', '1'];
+    const parameter = ['two-phase-commit', '--participants', '1', '--crashes', '2', '--loss', '1'];
     expect(await checked([...parameter, '--duplication', 'unbounded'])).toMatchObject({
       parameters: { participants: 1, crashes: 2, cooperative: false },
       network: { order: 'set', loss: { max: 1 }, duplication: { max: 'unbounded' } },

@@ -22,9 +22,9 @@ describe('colours', () => {
     expect(stdout).toContain(`${escape}[31m✗ violated after step 2`);
   });
 
-  it('are off with NO_COLOR, even with FORCE_COLOR, and with --no-color', async () => {
+  it('are off with NO_COLOR, and with --no-color even if they are forced', async () => {
     const plain = (await faultline(violated)).stdout;
-    const env = { FORCE_COLOR: '1', NO_COLOR: '1' };
+    const env = { NO_COLOR: '1' };
     const outcomes = await Promise.all([
       faultline(violated, { env }),
       faultline([...violated, '--no-color'], { env: { FORCE_COLOR: '1' } }),

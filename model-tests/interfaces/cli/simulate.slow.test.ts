@@ -135,7 +135,7 @@ Undid one step; 1 left.
     [['--from', '/no/such/file'], '[FL604] The trace file "/no/such/file" cannot be read'],
     [['--from', join(folder, 'text')], `[FL501] ${join(folder, 'text')}: `],
     [['--from', 'x', '--rounds', '1'], '[FL601] --from and --rounds cannot be combined.'],
-    [['--from', 'x', '--drops', '1'], '[FL601] --from and --drops cannot be combined.'],
+    [['--from', 'x', '--loss', '1'], '[FL601] --from and --loss cannot be combined.'],
     [['--depth', '1'], '[FL601] "simulate" has no option "--depth"'],
   ])('rejects %s', async (words, error) => {
     writeFileSync(join(folder, 'text'), 'no trace');

@@ -104,7 +104,7 @@ async function jsonOf(...words: readonly string[]): Promise<unknown> {
 }
 
 const spec = 'two-phase-commit';
-const small = ['--participants', '1', '--crashes', '1', '--drops', '1', '--duplicates', '1'];
+const small = ['--participants', '1', '--crashes', '1', '--loss', '1', '--duplication', '1'];
 let check: Json & {
   readonly properties: readonly Json[];
   readonly coverage: Json & { readonly items: readonly Json[] };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withSection } from 'faultline/docgen';
+import { withSection } from '../../../src/docgen/sections.ts';
 import { generatedPages, slowPages } from '../../../.scripts/pages/generated-pages.ts';
 import { readPage } from '../../support/page-files.ts';
 

@@ -26,7 +26,7 @@ it('serves a store as the guide shows, also after a server is killed', async () 
     (port, at) =>
       new ServerProcess({
         command: process.execPath,
-        args: ['--import', 'tsx', path, `server${at + 1}`],
+        args: [path, `server${at + 1}`],
         cwd: folder,
         ping: () =>
           new Promise((resolve, reject) => {
@@ -36,7 +36,7 @@ it('serves a store as the guide shows, also after a server is killed', async () 
       }),
   );
   const call = async (...words: readonly string[]): Promise<unknown> => {
-    const args = ['--import', 'tsx', path, 'client1', ...words];
+    const args = [path, 'client1', ...words];
     const { stdout } = await run(process.execPath, args, { cwd: folder, timeout: 60_000 });
     return JSON.parse(stdout);
   };

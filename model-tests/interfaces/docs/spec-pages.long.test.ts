@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { hasProtocolSections, sectionsOf } from 'faultline/docgen';
+import { hasProtocolSections, sectionsOf } from '../../../src/docgen/sections.ts';
 import { everySpec } from '../../support/every-spec.ts';
 import { recordedMutants } from '../../support/mutants.ts';
 import { readPage } from '../../support/page-files.ts';

@@ -1,6 +1,6 @@
 // Writes every TypeScript example of the guides and of the tools' reference as a module, for the test of the package:
 //
-//   node --import tsx model-tests/interfaces/docs/write-examples.ts FOLDER
+//   node model-tests/interfaces/docs/write-examples.ts FOLDER
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -5,7 +5,6 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import type { Browser, Page, Response } from 'playwright-core';
-import { redirects } from '../../../docs/.vitepress/redirects.ts';
 import { siteSections } from '../../../src/report/pictures/header.ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { faultsIn } from '../../support/axe.ts';
@@ -48,11 +47,7 @@ describe('the files of the site', () => {
   const files = readdirSync(site, { recursive: true, encoding: 'utf8' });
   const html = files.filter((path) => path.endsWith('.html'));
 
-  const pagesOfSite = html.filter((path) => !path.startsWith('lab/') && !(path in redirects));
-
-  it('include a redirect at each old address', () => {
-    expect(html).toEqual(expect.arrayContaining(Object.keys(redirects)));
-  });
+  const pagesOfSite = html.filter((path) => !path.startsWith('lab/'));
 
   it('have no dead links', () => {
     const ids = new Map(

@@ -112,7 +112,7 @@ describe.runIf(isInstalled('nats-server'))('Processes that share a check over NA
     const { server, host } = await natsServer('sources');
     const check = ['check', 'ping-pong', '--size', 'tiny', '--json'];
     const job = ['--cluster', `nats://${host}`, '--job', 'sources', '--workers', '2'];
-    const sources = ['--conditions=faultline-source', '--import', 'tsx', 'src/cli/main.ts'];
+    const sources = ['--conditions=faultline-source', 'src/cli/main.ts'];
     // The exit code is 3, because a cluster decides no liveness properties.
     const failed = promisify(execFile)(process.execPath, [...sources, ...check, ...job]);
     const outcome = await failed.catch((error: unknown) => error);

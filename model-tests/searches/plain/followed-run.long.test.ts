@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { isExplained, LogFollower, modelForLogs, traceOfLog, type LoggedEvent } from '#faultline';
+import { LogFollower, modelForLogs, type LoggedEvent } from '#faultline';
+import { isExplained, traceOfLog } from '#faultline/internal';
 import {
   memoryNetwork,
   memoryStorage,

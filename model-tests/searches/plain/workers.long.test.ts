@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { CheckRun, checkSync, defineProtocol, modelOf, role, searchWorkers } from '#faultline';
+import { CheckRun, checkSync, defineProtocol, modelOf, role } from '#faultline';
+import { searchWorkers } from '#faultline/internal';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine, emit } from 'xstate';

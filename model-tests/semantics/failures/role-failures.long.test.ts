@@ -2,7 +2,6 @@ import {
   check,
   checkSync,
   defineProtocol,
-  isExplained,
   LogFollower,
   modelForLogs,
   modelOf,
@@ -10,6 +9,7 @@ import {
   role,
   weak,
 } from '#faultline';
+import { isExplained } from '#faultline/internal';
 import type { Fairness, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';

@@ -1,4 +1,5 @@
-import { LogFollower, LogMerger, modelForLogs, modelOf, traceOfLog } from '#faultline';
+import { LogFollower, LogMerger, modelForLogs, modelOf } from '#faultline';
+import { traceOfLog } from '#faultline/internal';
 import type { LoggedEvent, ModelChoices, Protocol } from '#faultline';
 import type { EventData } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';

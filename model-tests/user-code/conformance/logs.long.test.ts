@@ -1,4 +1,5 @@
-import { isExplained, LogFollower, modelForLogs, modelOf, type OptionalKind } from '#faultline';
+import { LogFollower, modelForLogs, modelOf, type OptionalKind } from '#faultline';
+import { isExplained } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
 import { falseAlarms, specsWithCrashes } from './merged-logs.ts';
 import { randomLog } from './random-log.ts';

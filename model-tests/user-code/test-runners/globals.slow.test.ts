@@ -30,7 +30,7 @@ describe('dates, timers and random numbers are the same with and without faultli
   it.each(['real', 'faked'])('in a script whose Date is %s during the import', (start) => {
     const script = fileURLToPath(new URL('node-globals.fixture.mjs', import.meta.url));
     const observe = (entry: string): unknown => {
-      const argv = ['--import', 'tsx', '--no-warnings', script, entry, start];
+      const argv = ['--no-warnings', script, entry, start];
       const output = execFileSync(process.execPath, argv, { encoding: 'utf8', stdio: 'pipe' });
       return JSON.parse(output.split('seen: ')[1]!);
     };

@@ -43,13 +43,13 @@ export const takenNonces = setup({
 });
 
 function takenIn(view: View): Taken {
-  // eslint-disable-next-line no-restricted-syntax -- A monitor's context has no type.
+  // oxlint-disable-next-line faultline/no-cast -- A monitor's context has no type.
   return view.monitor('nonces').context as unknown as Taken;
 }
 
 /** The calls that a client has started, with all of its logs. */
 export function operationsOf(view: View, client: ProcessId): History<Call, Answer>[string] {
-  // eslint-disable-next-line no-restricted-syntax -- A monitor's context has no type.
+  // oxlint-disable-next-line faultline/no-cast -- A monitor's context has no type.
   return (historyIn(view.monitor('linearizable')) as History<Call, Answer>)[client] ?? [];
 }
 

@@ -28,7 +28,7 @@ export interface Joined {
 export const joinedKeys = ['incarnation', 'firstIncarnations', 'isJoining', 'catchUpTo'] as const;
 
 declare module '../../raft/extensions/state.ts' {
-  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- It adds the keys to the type of Raft's chart.
+  // oxlint-disable-next-line typescript/no-empty-object-type -- It adds the keys to the type of Raft's chart.
   interface FullPersistent extends Joined {}
 }
 
@@ -300,13 +300,13 @@ const ignoresRaft = {
  * Differs: it waits for all other servers, not for a majority. A majority may leave out the candidate that has its vote.
  */
 export function withJoining(chart: typeof raftServer): StoreServer {
-  // eslint-disable-next-line no-restricted-syntax -- XState types it as a value or a function.
+  // oxlint-disable-next-line faultline/no-cast -- XState types it as a value or a function.
   const startOf = chart.config.context as (args: { readonly input: FullInput }) => FullServer;
   const votes = [chart.config.on?.requestVote].flat();
   const granting = votes.findIndex((one) => typeof one === 'object' && one.guard === 'mayVote');
   const onNonce = { guard: 'hasNewLog', target: 'joining', actions: 'takeNonce' };
   const implementations: object = { guards, actions, delays: { joinTimeout: 300 } };
-  // eslint-disable-next-line no-restricted-syntax -- `alterChart` keeps the type, and this change adds events.
+  // oxlint-disable-next-line faultline/no-cast -- `alterChart` keeps the type, and this change adds events.
   return alterChart(chart.provide(implementations) as unknown as StoreServer, {
     context: ({ input }: { readonly input: FullInput }) => {
       const stored = joinedKeys.filter((key) => input.recovered?.[key] !== undefined);

@@ -153,7 +153,7 @@ export function redis<const Count extends number | undefined = undefined>(
   // Replicas are other machines, so they outlast a crash even without persistence.
   if (failovers > 0)
     durable.push('replicas', 'beforePops', ...(persistent ? ['timer' as const] : []));
-  // eslint-disable-next-line no-restricted-syntax -- `alterChart` keeps a chart's type, and properties need the added keys.
+  // oxlint-disable-next-line faultline/no-cast -- `alterChart` keeps a chart's type, and properties need the added keys.
   const declared = role<RedisChart, Count>(chart as unknown as RedisChart, {
     ...(count !== undefined && { count }),
     input: {},

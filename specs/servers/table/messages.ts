@@ -71,7 +71,7 @@ type Where<Columns extends object> = string extends keyof Columns
     | (WantedColumns<Columns> & UntypedFields)
   : WantedColumns<Columns>;
 
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- Only `any` accepts `undefined` and can be read as a cell.
+// oxlint-disable-next-line typescript/no-explicit-any -- Only `any` accepts `undefined` and can be read as a cell.
 type UntypedFields = Readonly<Record<string, any>>;
 
 /** A statement can have a number, which its answer repeats. */
@@ -130,23 +130,19 @@ export interface Insert<
 }
 
 /** `update … set … where id = row and …`. It needs `set`, `add` or both. */
-export interface Update<Columns extends object = Fields, Id extends RowId = string>
-  extends Conditional<Columns>, SetClause<Columns> {
+export interface Update<
+  Columns extends object = Fields,
+  Id extends RowId = string,
+> extends Conditional<Columns> {
   readonly type: 'update';
   readonly row: Id;
+  /** `set column = value`. */
+  readonly set?: string extends keyof Columns ? UntypedFields : Written<Columns>;
   /** `set column = column + amount`. A column that is null stays null. */
   readonly add?: string extends keyof Columns ? Readonly<Record<string, number>> : Amounts<Columns>;
   /** Whether the answer contains the changed row: `returning *`. */
   readonly returning?: boolean;
 }
-
-// A statement can leave `set` out, but older programs read it without a test for `undefined`. Both compile, because a
-// mapped type that inherits `?` doesn't add `undefined` to a type that mentions `void`.
-type SetClause<Columns> = {
-  readonly [_ in keyof { set?: unknown }]: string extends keyof Columns
-    ? UntypedFields | (UntypedFields & void)
-    : Written<Columns>;
-};
 
 type Written<Columns> = { readonly [Name in keyof Columns]?: Columns[Name] | undefined };
 

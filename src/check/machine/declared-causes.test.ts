@@ -1,4 +1,4 @@
-/* eslint-disable @typescript-eslint/no-explicit-any -- Each case has its own event. */
+/* oxlint-disable typescript/no-explicit-any -- Each case has its own event. */
 import { expect, test } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import type { ValueType } from '../../protocol/machine.ts';

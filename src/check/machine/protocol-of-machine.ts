@@ -7,7 +7,6 @@ import {
   type MachineEvent,
   type MachineNotes,
   type SingleMachine,
-  type InternalNote,
 } from '../../protocol/machine.ts';
 import { descriptorsOf, eventTypesOf } from '../../engine/functions/event-types.ts';
 import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
@@ -34,15 +33,14 @@ import { stepperOf } from '../../engine/statechart/chart-stepper.ts';
  * @param chart - A machine made by XState's `createMachine`.
  * @throws FaultlineError `FL106` for an event that the machine handles in none of its states.
  *
- * @example const toggle = createMachine({ initial: 'off', states: { off: { on: { flip: 'on' } }, on: { on: { flip:
- *   'off' } } }, }); const { verdict } = checkSync(protocolOfMachine(toggle)); console.log(verdict); // holds
+ * @example
+ * const toggle = createMachine({
+ *   initial: 'off',
+ *   states: { off: { on: { flip: 'on' } }, on: { on: { flip: 'off' } } },
+ * });
+ * const { verdict } = checkSync(protocolOfMachine(toggle));
+ * console.log(verdict); // holds
  */
-export function protocolOfMachine(
-  chart: AnyStateMachine,
-  notes?: Omit<MachineNotes, InternalNote>,
-): Protocol;
-/** Also takes the internal options. An editor offers only those of the first signature. @internal */
-export function protocolOfMachine(chart: AnyStateMachine, notes?: MachineNotes): Protocol;
 export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = {}): Protocol {
   requireXStateInside(xstate);
   const origin = { madeWith: madeUpArguments(chart), lacks: transitionsLost(chart) };

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { moduleUrl } from '../../base/package-files.ts';
+import { modulePath } from '../../base/package-files.ts';
 import { FaultlineError } from '../../base/errors.ts';
-import { importScript } from '../../base/embedded-scripts.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { searchTogether } from '../../check/cluster-check.ts';
@@ -221,11 +220,11 @@ class ShardThreads {
   #error: Error | undefined;
 
   constructor(task: ShardTask, count: number) {
-    const options = { eval: true, argv: [moduleUrl('cli/cluster/shard-thread')], workerData: task };
+    const options = { workerData: task, stdout: true, stderr: true };
     this.#workers = Array.from(
       { length: count },
       // What the spec prints, this thread prints as well.
-      () => new Worker(importScript(), { ...options, stdout: true, stderr: true }),
+      () => new Worker(modulePath('cli/cluster/shard-thread'), options),
     );
     this.#shards = Promise.all(this.#workers.map((worker) => this.#shardOf(worker)));
   }

@@ -137,13 +137,9 @@ export const checkDeclaration = {
         workers: threadsOption(
           'use up to n threads in a large breadth-first search, or "auto" for all cores (default: 1); for a folder, run up to n checks at once (default: all cores)',
         ),
-        lowMemory: {
-          ...switchOption(
-            'save 4 bytes per state by not storing its predecessor; a counterexample then takes longer to build',
-          ),
-          alias: 'depthFirst',
-        },
-        shorten: { ...switchOption('no effect on a check'), isHidden: true },
+        lowMemory: switchOption(
+          'save 4 bytes per state by not storing its predecessor; a counterexample then takes longer to build',
+        ),
         faultsUpTo: countOption(
           'check with 0 faults, then with 1, and so on up to n; stop at the first violation',
           0,

@@ -204,7 +204,6 @@ function limitsOf(given: CheckInput): AsyncCheckOptions {
     sampledAfterMs: given.options.sampledAfterMs,
     ...memoryOptions(given),
     keepGoing: given.options.keepGoing,
-    shorten: given.options.shorten,
     symmetry: given.options.symmetry,
     symbolic: given.options.symbolic,
     compareAll: given.options.compareAll,

@@ -1,6 +1,6 @@
 /** Runs the checks for the pages of protocols, on all cores. */
 import { join } from 'node:path';
-import type { DocumentResult, Question, Selection, StudyOptions } from 'faultline/docgen';
+import type { DocumentResult, Question, Selection, StudyOptions } from '../../docgen/index.ts';
 import { startNow, type JobPool, type PendingResult } from '../../base/jobs.ts';
 import { grouped } from '../../report/text-layout.ts';
 import { onCommandFiles } from '../load/guard.ts';
@@ -114,7 +114,7 @@ async function documented(
   options: StudyOptions & Pick<Wanted, 'folder' | 'writes'> & { readonly turn: Promise<void> },
 ): Promise<DocumentResult> {
   // Entry points of src do not import each other, so this uses the public name.
-  const { documentProtocol } = await import('faultline/docgen');
+  const { documentProtocol } = await import('../../docgen/for-commands.ts');
   if (options.signal?.aborted === true)
     return { files: [], checked: 0, known: 0, interrupted: true, gaps: [] };
   const { commentedCharts } = await import('../load/project/commented-charts.ts');

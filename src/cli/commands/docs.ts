@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { PlannedFile } from 'faultline/docgen';
+import type { PlannedFile } from '../../docgen/output.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { counted, fill, shellWord } from '../../report/text-layout.ts';
 import { machineNotes } from '../options/events-file.ts';
@@ -190,7 +190,7 @@ async function fillSections(
   { writes, selection: { sizes }, ...limits }: Wanted,
   given: DocsInput,
 ): Promise<ExitCode> {
-  const docgen = await import('faultline/docgen');
+  const docgen = await import('../../docgen/for-commands.ts');
   const { protocols } = sources;
   const stored = storedText(path);
   const present = stored.replaceAll('\r\n', '\n');

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type BuildOptions, type Plugin } from '#esbuild';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
 import type { ListedSpec } from '../../lab/session/served-specs.ts';
 import { kernelCode } from '../../engine/explore/kernel/code.ts';
 import { modelOf, type ModelChoices } from '../../protocol/model.ts';
@@ -41,7 +41,7 @@ export const browserOptions = {
   bundle: true,
   format: 'esm',
   platform: 'browser',
-  target: 'es2022',
+  target: 'es2025',
   logLevel: 'silent',
   minify: true,
   legalComments: 'none',
@@ -138,8 +138,7 @@ function specModules(top: string, forSpecs: string): Plugin {
       bundling.onLoad({ filter: /[\\/]kernel[\\/]code\.ts$/ }, () => {
         if (kernelCode === undefined) return undefined;
         // Compressed, hex is smaller than decimal numbers or Base64.
-        const pairs = `'${Buffer.from(kernelCode).toString('hex')}'.match(/../g)`;
-        const bytes = `Uint8Array.from(${pairs}, (pair) => parseInt(pair, 16))`;
+        const bytes = `Uint8Array.fromHex('${kernelCode.toHex()}')`;
         return { contents: `export const kernelCode = ${bytes};` };
       });
       // The lab never asks for a profile, so it never imports this.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { transform } from '#esbuild';
+import { transform } from 'esbuild';
 import { compileKeepingNames } from './keep-names.ts';
 
 it('keeps the names of functions through minifying, and wraps only those that need it', async () => {

@@ -1,5 +1,5 @@
 import { parse, type AnyNode, type CallExpression } from 'acorn';
-import { transform } from '#esbuild';
+import { transform } from 'esbuild';
 import { nodesIn } from '../../engine/functions/function-source.ts';
 
 /**

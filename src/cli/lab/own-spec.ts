@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
-import { build, type BuildOptions, type Plugin } from '#esbuild';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { exportedMachineScript } from '../../base/embedded-scripts.ts';
 import { browserPlugins, entry } from '../load/bundle-file.ts';
 import { loadError } from '../load/load-error.ts';

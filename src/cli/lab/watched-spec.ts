@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { basename, dirname, resolve } from 'node:path';
-import { build, type BuildFailure } from '#esbuild';
+import { build, type BuildFailure } from 'esbuild';
 import type { DraftProblem } from '../../lab/session/served-specs.ts';
 import { modulePath } from '../../base/package-files.ts';
 import { FaultlineError } from '../../base/errors.ts';

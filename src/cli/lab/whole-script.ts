@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { build, type Plugin } from '#esbuild';
+import { build, type Plugin } from 'esbuild';
 import type { LabFiles } from './archive.ts';
 
 /**
@@ -21,7 +21,7 @@ export async function withWholeScript(lab: LabFiles): Promise<LabFiles> {
     },
     bundle: true,
     format: 'iife',
-    target: 'es2022',
+    target: 'es2025',
     minify: true,
     write: false,
     logLevel: 'silent',

@@ -9,9 +9,9 @@ import {
   type OnResolveArgs,
   type OnResolveResult,
   type Plugin,
-} from '#esbuild';
+} from 'esbuild';
 import { moduleUrl, ownFolder } from '../../base/package-files.ts';
-import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import { decodeText } from '../../report/decode-text.ts';
 import { userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
 
@@ -52,7 +52,7 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     format: 'esm',
     platform: 'node',
     // Later syntax, such as `using`, becomes plain calls, which the analyses of a chart's functions can follow.
-    target: 'node20',
+    target: 'node26',
     // Those of Node. Without a list, esbuild adds "module", which Node doesn't know.
     conditions: ['node', 'module-sync'],
     // A chart shows the names of the functions in it.
@@ -251,7 +251,8 @@ const sharedPackages = (users: Set<string>): Plugin => ({
 
 function sharedUrl(path: string): string {
   if (path === 'xstate') return moduleUrl('cli/load/watched-xstate');
-  return path === 'faultline' || path.startsWith('#') ? index : import.meta.resolve(path);
+  if (path === '#faultline/internal') return forSpecs;
+  return path === 'faultline' || path === '#faultline' ? index : import.meta.resolve(path);
 }
 
 /** Marks the requests of a plugin to esbuild, which would otherwise come back to it. */
@@ -279,7 +280,8 @@ function packagesFor(host: 'node' | 'browser'): Plugin {
         const options = { kind, importer, resolveDir, pluginData: asked };
         const found = await bundling.resolve(path, options);
         if (found.errors.length > 0) {
-          for (const file of [...aliasedFiles(path, resolveDir), ...usualFiles(path, resolveDir)]) {
+          const declared = await aliasedFiles(path, resolveDir);
+          for (const file of [...declared, ...usualFiles(path, resolveDir)]) {
             const aliased = await bundling.resolve(file, options);
             if (aliased.errors.length === 0) return { path: aliased.path };
           }
@@ -353,38 +355,24 @@ function packageIn(folder: string): PackageJson | undefined {
   }
 }
 
-interface TsConfig {
-  readonly references?: readonly { readonly path: string }[];
-  readonly compilerOptions?: {
-    readonly baseUrl?: string;
-    readonly paths?: Readonly<Record<string, readonly string[]>>;
-  };
-}
-
 /**
  * The files that an import such as `@/cart` can mean. esbuild reads the `paths` of the nearest tsconfig.json, but those
  * of Vite's templates are in a tsconfig.app.json to which it refers.
  */
-function aliasedFiles(path: string, from: string): readonly string[] {
-  const config = join(from, 'tsconfig.json');
-  if (!existsSync(config)) return from === dirname(from) ? [] : aliasedFiles(path, dirname(from));
-  const { references = [] } = parseLenientJson(decodeText(readFileSync(config))) as TsConfig;
-  return references.flatMap((reference) => {
-    const target = resolve(from, reference.path);
-    const file = target.endsWith('.json') ? target : join(target, 'tsconfig.json');
-    if (!existsSync(file)) return [];
-    const { compilerOptions = {} } = parseLenientJson(decodeText(readFileSync(file))) as TsConfig;
-    const { baseUrl = '.', paths = {} } = compilerOptions;
-    return Object.entries(paths).flatMap(([pattern, places]) => {
-      const [start = '', end] = pattern.split('*');
-      const isMeant =
-        end === undefined ? path === start : path.startsWith(start) && path.endsWith(end);
-      const rest = end === undefined ? '' : path.slice(start.length, path.length - end.length);
-      return isMeant
-        ? places.map((place) => resolve(dirname(file), baseUrl, place.replace('*', rest)))
-        : [];
+async function aliasedFiles(path: string, from: string): Promise<readonly string[]> {
+  const { createPathsMatcher, getTsconfig, parseTsconfig } = await import('get-tsconfig');
+  try {
+    const nearest = getTsconfig(from);
+    return (nearest?.config.references ?? []).flatMap((reference) => {
+      const target = resolve(dirname(nearest!.path), reference.path);
+      const file = target.endsWith('.json') ? target : join(target, 'tsconfig.json');
+      if (!existsSync(file)) return [];
+      return createPathsMatcher({ path: file, config: parseTsconfig(file) })?.(path) ?? [];
     });
-  });
+  } catch {
+    // The file that a tsconfig.json extends is missing until Nuxt or SvelteKit has generated it.
+    return [];
+  }
 }
 
 /**

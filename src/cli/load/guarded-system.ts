@@ -9,7 +9,7 @@ import net from 'node:net';
 import { basename, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import threads from 'node:worker_threads';
-import { transform } from '#esbuild';
+import { transform } from 'esbuild';
 import { standIn } from '../../check/machine/stand-in.ts';
 import { clocksStandStill } from '../../protocol/without-clock.ts';
 import { near } from '../failure.ts';

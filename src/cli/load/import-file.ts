@@ -187,7 +187,6 @@ const { cache } = createRequire(import.meta.url);
 
 /** The loaded CommonJS files, except for those of XState, esbuild and the TypeScript compiler. */
 export function commonJsFiles(): readonly string[] {
-  const own =
-    /[\\/](?:node_modules[\\/](?:xstate|tsx|esbuild|get-tsconfig|resolve-pkg-maps)|dist[\\/](?:esbuild|xstate-oldest))[\\/]/;
+  const own = /[\\/](?:node_modules[\\/](?:xstate|esbuild)|dist[\\/]xstate-oldest)[\\/]/;
   return Object.keys(cache).filter((file) => !own.test(file));
 }

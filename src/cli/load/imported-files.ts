@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { build, type BuildFailure, type BuildOptions } from '#esbuild';
+import { build, type BuildFailure, type BuildOptions } from 'esbuild';
 
 /** The files from which a bundle is made. */
 export interface ImportedFiles {

@@ -112,7 +112,10 @@ function syntaxPlace(
   const esbuild = /^(.+):(\d+):(\d+): ERROR: (?:\[plugin: [^\]]+\] )?(.+)$/m.exec(message);
   if (esbuild !== null) {
     const [, file = '', line, column, says = ''] = esbuild;
-    return { place: ` (${near(file)}:${line}:${column})`, says };
+    return {
+      place: ` (${near(file)}:${line}:${column})`,
+      says: says.includes('\uFFFD') ? 'The file is not in UTF-8.' : says,
+    };
   }
   const own = /module '([^']*)' does not provide an export named '(\w+)'/.exec(message);
   if (own !== null) {

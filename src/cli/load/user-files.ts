@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type Loader, type Plugin, transform } from '#esbuild';
+import { type Loader, type Plugin, transform } from 'esbuild';
 import { idleWorkerScript } from '../../base/embedded-scripts.ts';
 import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
 import { hiddenMachines } from './spec-exports.ts';

@@ -39,10 +39,6 @@ export interface OptionDeclaration<Value = unknown> {
   readonly prefix?: 'no-' | '[no-]';
   /** The letter of its short form. */
   readonly short?: string;
-  /** Its name in earlier versions, which the help omits. */
-  readonly alias?: string;
-  /** Whether the help omits it, because it is only accepted for old scripts. */
-  readonly isHidden?: boolean;
   /** @throws FaultlineError `FL601` for a value of another kind. */
   readonly read: (written: WrittenValue, name: string) => Value;
 }

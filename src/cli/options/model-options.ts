@@ -177,12 +177,12 @@ const needs: readonly {
  *
  * @throws FaultlineError `FL601`.
  */
-function requireEffect({ options, written, argv }: ModelInput, model: Model): void {
+function requireEffect({ options, argv }: ModelInput, model: Model): void {
   for (const { names, isMet, why, fix } of needs) {
     for (const name of names) {
       const value = options[name];
       if (value === undefined || value === false || value === 0 || isMet(model)) continue;
-      const option = writtenOption(argv, written[name]?.name ?? name);
+      const option = writtenOption(argv, name);
       throw new FaultlineError('FL601', `${option} has no effect, because ${why}.`, fix);
     }
   }

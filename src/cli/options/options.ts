@@ -38,7 +38,7 @@ export interface CommandInput<Values = object> {
 
 /** An option on the command line. */
 export interface WrittenOption {
-  /** Its name or its alias, in camelCase. */
+  /** Its name, in camelCase. */
   readonly name: string;
   readonly value: WrittenValue;
 }

@@ -48,7 +48,7 @@ it.each([
 
 it('gives no two options of a command the same name', () => {
   for (const command of commands) {
-    const names = listOptions(command).flatMap(([name, { alias }]) => [name].concat(alias ?? []));
+    const names = listOptions(command).map(([name]) => name);
     expect(names).toEqual([...new Set(names)]);
   }
 });

@@ -69,27 +69,18 @@ function joinWithOr(texts: readonly string[]): string {
 
 const optionsByFault = {
   drop: {
-    loss: { ...budgetOption('drop up to n messages (n can be "unbounded")'), alias: 'drops' },
+    loss: budgetOption('drop up to n messages (n can be "unbounded")'),
   },
   duplicate: {
-    duplication: {
-      ...budgetOption('duplicate up to n messages (n can be "unbounded")'),
-      alias: 'duplicates',
-    },
+    duplication: budgetOption('duplicate up to n messages (n can be "unbounded")'),
   },
   reorder: {
-    reordering: {
-      ...budgetOption('let up to n messages overtake others in a FIFO network'),
-      alias: 'reorders',
-    },
+    reordering: budgetOption('let up to n messages overtake others in a FIFO network'),
   },
   crash: {
     crashes: budgetOption('allow up to n crashes in total (n can be "unbounded")'),
     crashesEach: wholeOption('<n>', 'allow up to n crashes of each process'),
-    downMax: {
-      ...wholeOption('<n>', 'let up to n processes be down at once'),
-      alias: 'atOnce',
-    },
+    downMax: wholeOption('<n>', 'let up to n processes be down at once'),
     cutBroadcasts: switchOption(
       'whether a process may crash after sending only some messages of a step',
       '[no-]',
@@ -97,7 +88,7 @@ const optionsByFault = {
     restart: switchOption('whether crashed processes may restart', '[no-]'),
   },
   amnesia: {
-    amnesia: { ...budgetOption('let up to n restarts lose their durable data'), alias: 'amnesias' },
+    amnesia: budgetOption('let up to n restarts lose their durable data'),
   },
   pause: { pauses: budgetOption('allow up to n process pauses') },
   partition: {
@@ -125,10 +116,7 @@ const optionsByFault = {
 /** The options for faults, which override what the spec declares. */
 export const faultOptions = {
   ...mergeOptions(Object.values(optionsByFault)),
-  faultsMax: {
-    ...wholeOption('<n>', 'allow up to n faults in total in one run'),
-    alias: 'total',
-  },
+  faultsMax: wholeOption('<n>', 'allow up to n faults in total in one run'),
 };
 
 function shapesOption(value: string, says: string): OptionDeclaration<readonly PartitionShape[]> {

@@ -55,7 +55,7 @@ export async function startService({
         );
     }
     case 'docs': {
-      const { performDocsTask } = await import('faultline/docgen');
+      const { performDocsTask } = await import('../../docgen/for-commands.ts');
       const specs = new Map<string, Promise<FoundSpec>>();
       return async ({ address, limits, task }: DocsTask, { signal, onProgress }) => {
         const { protocol, variables } = await specs.getOrInsertComputed(address.spec, () =>

@@ -29,7 +29,7 @@ export async function withCharts(
   sources: DocsSources,
   { path, folder }: { readonly path: string; readonly folder: string },
 ): Promise<PageWithCharts> {
-  const docgen = await import('faultline/docgen');
+  const docgen = await import('../../docgen/for-commands.ts');
   const sections = docgen.sectionsOf(page).filter((name) => /^(?:chart|tables)(?: |$)/.test(name));
   const hasTables = sections.some((name) => name.startsWith('tables'));
   const charts = sections.length === 0 ? [] : await chartsOf(sources, hasTables);

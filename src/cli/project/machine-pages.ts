@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
-import type { IndexedProtocol, MachinePage, PlannedFile } from 'faultline/docgen';
+import type { IndexedProtocol, MachinePage } from '../../docgen/machine-page.ts';
+import type { PlannedFile } from '../../docgen/output.ts';
 import { processName, protocolId } from '../../check/machine/protocol-of-machine.ts';
 import { pathFrom } from '../../base/portable.ts';
 import { onCommandFiles } from '../load/guard.ts';
@@ -151,7 +152,7 @@ export interface MachineDocs {
  */
 export async function documentMachines(docs: MachineDocs): Promise<readonly PlannedFile[]> {
   // Entry points of src do not import each other, so this uses the public name.
-  const docgen = await import('faultline/docgen');
+  const docgen = await import('../../docgen/for-commands.ts');
   const { folder, pages, indexed, isKnown, writes } = docs;
   const present = onCommandFiles(() => docgen.presentPages(folder));
   const files = new Map<string, string>();

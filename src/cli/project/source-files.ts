@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { join, matchesGlob, resolve, sep } from 'node:path';
 import { FaultlineError } from '../../base/errors.ts';
 import { decodeText } from '../../report/decode-text.ts';
 import type { CommandInput } from '../options/options.ts';
@@ -40,10 +40,12 @@ export function sourceFiles(argument: string): SourceFiles {
   const fixed = existsSync(argument) ? parts.length : parts.findIndex((one) => wildcard.test(one));
   // Without its slash, `C:` would be the current folder of that drive.
   const folder = fixed === 0 ? '.' : `${parts.slice(0, fixed).join('/')}/`;
-  const pattern = globPattern(parts.slice(fixed).join('/') || '**');
+  const glob = parts.slice(fixed).filter(Boolean).join('/');
   const top = join(resolve(folder), sep);
+  // A glob that matches a folder also matches the files in it.
+  const matches = (path: string) => matchesGlob(path, glob) || matchesGlob(path, `${glob}/**`);
   const covers = (path: string) =>
-    path.startsWith(top) && pattern.test(path.slice(top.length).replaceAll(sep, '/'));
+    path.startsWith(top) && (glob === '' || matches(path.slice(top.length)));
   const isWanted = (path: string) =>
     covers(resolve(path)) &&
     (argument.endsWith('.json') || (sourceFile.test(path) && makesCharts(path)));
@@ -52,7 +54,8 @@ export function sourceFiles(argument: string): SourceFiles {
 
 /** Whether the text of a file names a function that makes a machine or a protocol. Other files are never run. */
 export function makesCharts(path: string): boolean {
-  return /\b(?:createMachine|defineProtocol)\b/.test(decodeText(readFileSync(path)));
+  // Any file in UTF-16 counts, so that it gets an error instead of being skipped.
+  return /^\uFFFD{2}|\b(?:createMachine|defineProtocol)\b/.test(decodeText(readFileSync(path)));
 }
 
 /** The error for folders and globs without any machine. */
@@ -74,20 +77,4 @@ function filesIn(folder: string): readonly string[] {
       const isFile = existsSync(path) && statSync(path).isFile();
       return isFile && !skippedFile.test(entry.name) ? [path] : [];
     });
-}
-
-/** A glob that matches a folder also matches the files in it. */
-function globPattern(glob: string): RegExp {
-  const meanings: Readonly<Record<string, string>> = {
-    '**/': '(?:.*/)?',
-    '**': '.*',
-    '*': '[^/]*',
-    '?': '[^/]',
-  };
-  const source = glob.replace(/\/$/, '').replaceAll(/\*\*\/?|\{[^{}]*\}|[^\w/]/g, (sign) => {
-    if (!sign.endsWith('}') || sign.length === 1) return meanings[sign] ?? `\\${sign}`;
-    const choices = sign.slice(1, -1).split(',');
-    return `(?:${choices.map((one) => one.replaceAll(/\W/g, '\\$&')).join('|')})`;
-  });
-  return new RegExp(`^${source}(?:/.*)?$`);
 }

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { aboutMachine, machineSvg, machineTables } from 'faultline/docgen';
+import { aboutMachine, machineSvg, machineTables } from '../../docgen/for-commands.ts';
 import type { MachineDescription } from '../../check/machine/description.ts';
 import { attemptText, reportAttempts } from '../load/guard.ts';
 import { writeOut } from '../terminal.ts';

@@ -79,7 +79,7 @@ export class Checker {
   }
 
   /** The open checks of a kind that find something in a state or, given the state after it, in a step. */
-  // eslint-disable-next-line max-params -- An object for each state would take time.
+  // oxlint-disable-next-line max-params -- An object for each state would take time.
   find(
     kind: Check['kind'],
     words: Int32Array,

@@ -409,7 +409,7 @@ export class LiveActors {
       if (this.#isReviving || hasStopped(target)) return;
       deliver(source, target, this.#options.onEvent(event, target));
     });
-    // eslint-disable-next-line max-params -- This is XState's own function.
+    // oxlint-disable-next-line max-params -- This is XState's own function.
     scheduler.schedule = (source, target, event, delay, id) => {
       if (outsideMark(target) !== undefined) return;
       const raised = { event, delay, ...(id !== undefined && { id }) };

@@ -181,7 +181,7 @@ export class DecisionTree implements Questions {
   };
 
   /** The result below a node, or `isUnknown`. */
-  // eslint-disable-next-line max-params -- This runs for each state, and must not allocate.
+  // oxlint-disable-next-line max-params -- This runs for each state, and must not allocate.
   #descend(
     from: number,
     layout: Layout,

@@ -101,7 +101,7 @@ export function traceAlong(...given: Parameters<typeof traceInSlices>): Trace {
   return finish(traceInSlices(...given));
 }
 
-/** {@link traceAlong} with pauses. @internal */
+/** {@link traceAlong} with pauses. @hidden */
 export function* traceInSlices(
   model: Model,
   system: System,
@@ -254,7 +254,7 @@ export function retraceActions(...given: Parameters<typeof retraceInSlices>) {
   return finish(retraceInSlices(...given));
 }
 
-/** {@link retraceActions} with pauses. @internal */
+/** {@link retraceActions} with pauses. @hidden */
 export function retraceInSlices(
   system: System,
   {

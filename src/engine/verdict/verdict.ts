@@ -283,9 +283,9 @@ export interface SearchResult {
   readonly aging?: AgingResult;
   /**
    * `shortest`: no other path to a violation or witness has fewer steps. `as found`: where searches took turns, one may have
-   * fewer. Checks no longer report `shortened`.
+   * fewer.
    */
-  readonly traces: 'shortest' | 'shortened' | 'as found';
+  readonly traces: 'shortest' | 'as found';
   /**
    * Why the check ended: it is `complete`, has `stopped` at a violation, or has reached `bytesMax` or `statesMax`, which also
    * means that it gave up by itself. A signal or a limit on time leaves it `interrupted`.
@@ -391,7 +391,7 @@ export type SearchOrder = 'breadth-first' | 'depth-first';
 
 /** The options of a search for states. */
 export interface SearchOptions {
-  /** See `SliceOptions`. @internal */
+  /** See `SliceOptions`. @hidden */
   readonly isPauseDue?: (() => boolean) | undefined;
   /** Stops with `unknown` after this many distinct states. */
   readonly statesMax?: number | undefined;
@@ -419,9 +419,9 @@ export interface SearchOptions {
    * number. By default, one thread searches.
    */
   readonly workers?: Workers | undefined;
-  /** Visits the cheapest states first, up to a bound. @internal */
+  /** Visits the cheapest states first, up to a bound. @hidden */
   readonly order?: (Pick<RunBound, 'counts'> & Pick<CostOrder, 'isEnough'>) | undefined;
-  /** Limits the copies of each message in flight. @internal */
+  /** Limits the copies of each message in flight. @hidden */
   readonly copies?: CopyBound | undefined;
   /** The number of successors after which the search can stop: see `Limits`. */
   readonly batchMin?: number | undefined;

@@ -187,12 +187,12 @@ export function stepsText({ kind, trace }: PropertyResult): string {
   return `, shown in ${steps}`;
 }
 
-/** What a property says, such as `always: at most one client works`. @internal */
+/** What a property says, such as `always: at most one client works`. @hidden */
 export function propertyText({ kind, says }: Pick<PropertyResult, 'kind' | 'says'>): string {
   return kind === 'leadsTo' ? says : `${quantifiers[kind]}: ${says}`;
 }
 
-/** How the text of each kind of property begins. @internal */
+/** How the text of each kind of property begins. @hidden */
 export const quantifiers: Readonly<Record<PropertyResult['kind'], string>> = {
   invariant: 'always',
   stepInvariant: 'in every step',

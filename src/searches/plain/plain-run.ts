@@ -32,8 +32,10 @@ const firstProbeStates = 3000;
 /** The additional options that other searches, such as `bounded` and `cheapest`, pass to a {@link PlainRun}. */
 export interface PlainRunOptions
   extends
-    Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue' | 'mutant'>,
+    Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'>,
     Pick<SearchOptions, 'copies' | 'order'> {
+  /** @internal */
+  readonly mutant?: AsyncCheckOptions['mutant'];
   /**
    * If present, the search infers which messages are obsolete and drops them, and keeps what it learns here. @internal
    */
@@ -89,7 +91,7 @@ export class PlainRun extends SearchRun implements StoredRun {
    *
    * @param isLast - Tests now, because the search won't go on. By default, it only tests once the number of states has
    *   doubled.
-   * @internal
+   * @hidden
    */
   isEndless(isLast = false): boolean {
     const { system, search, model, canonicalForm } = this;

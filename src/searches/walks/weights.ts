@@ -1,6 +1,5 @@
 /**
- * How random runs group actions into kinds, give each kind a random weight, and choose by weight. Users save seeds, so
- * the texts that are hashed here, and the ranges of weights that callers pass, must never change.
+ * How random runs group actions into kinds, give each kind a random weight, and choose by weight.
  */
 import { hashText } from '../../base/random.ts';
 import { actionType, fullLabelOf, roleOf, type Action } from '../../engine/system/action.ts';

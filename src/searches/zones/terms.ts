@@ -28,7 +28,7 @@ export interface Term {
 }
 
 /** The global `Date` class. Zones only use it to convert given times, and never to read the real clock. */
-// eslint-disable-next-line no-restricted-globals -- See above.
+// oxlint-disable-next-line no-restricted-globals -- See above.
 export const dateClass = Date;
 
 /**

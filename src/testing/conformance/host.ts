@@ -1,4 +1,4 @@
-/* eslint-disable @typescript-eslint/no-explicit-any -- Each class has its own types, and a test shouldn't need casts. */
+/* oxlint-disable typescript/no-explicit-any -- Each class has its own types, and a test shouldn't need casts. */
 import { deepStrictEqual } from 'node:assert';
 import type { EventData } from '../../engine/system/action.ts';
 import { requireKeys, type Keys } from '../../base/errors.ts';

@@ -8,7 +8,7 @@ import {
 } from 'node:module';
 import { dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type * as Esbuild from '#esbuild';
+import type * as Esbuild from 'esbuild';
 import { ownFolder } from '../../base/package-files.ts';
 import { stackFrames } from '../../base/portable.ts';
 import { decodeText } from '../../report/decode-text.ts';
@@ -148,7 +148,7 @@ function awaitImport(): Promise<void> {
 }
 
 const ownRequire = createRequire(join(ownFolder, 'index.js'));
-const loadEsbuild = () => ownRequire('#esbuild') as typeof Esbuild;
+const loadEsbuild = () => ownRequire('esbuild') as typeof Esbuild;
 
 /** Fills a cache. That is no part of the program's step, and may take longer than one. */
 function prepare<Value>(cache: Map<string, Value>, key: string, make: () => Value): Value {
@@ -164,7 +164,7 @@ function prepare<Value>(cache: Map<string, Value>, key: string, make: () => Valu
 
 function compileFunction(body: string, url: string): ModuleCode {
   const code = `(function (${moduleParameters}) {${body}\n})\n//# sourceURL=${url}`;
-  // eslint-disable-next-line no-eval -- Under Jest, `node:vm` would compile it for other globals than those of the test.
+  // oxlint-disable-next-line no-eval -- Under Jest, `node:vm` would compile it for other globals than those of the test.
   return (0, eval)(code) as ModuleCode;
 }
 

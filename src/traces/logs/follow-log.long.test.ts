@@ -2,19 +2,18 @@ import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import {
   defineProtocol,
-  isExplained,
   LogFollower,
   LogMerger,
   modelForLogs,
   reply,
   role,
   send,
-  traceOfLog,
   type LoggedEvent,
   type OptionalKind,
   type Received,
   type Sent,
 } from '#faultline';
+import { isExplained, traceOfLog } from '#faultline/internal';
 
 /** A lamp that a switch turns on. It turns itself off after a while. */
 const lamp = setup({

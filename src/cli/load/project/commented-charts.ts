@@ -1,7 +1,7 @@
 /** Reads the charts of a protocol from its source files, without running them. */
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { build, type Plugin } from '#esbuild';
+import { build, type Plugin } from 'esbuild';
 import type { CommentedChart } from '../../../check/machine/state-comments.ts';
 import { decodeText } from '../../../report/decode-text.ts';
 import { writtenMachines } from './chart-reader.ts';
@@ -35,7 +35,7 @@ async function sourceFiles(file: string): Promise<readonly string[]> {
     const paths = Object.keys(metafile.inputs).filter((path) => /\.[cm]?[jt]sx?$/i.test(path));
     return paths.map((path) => resolve(path));
   } catch {
-    // The loader accepts more than esbuild does by itself, such as UTF-16.
+    // The loader accepts more than esbuild does by itself, such as JSON with comments.
     return [file];
   }
 }

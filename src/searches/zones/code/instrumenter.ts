@@ -20,7 +20,7 @@ import { mayHoldSymbols, Operators } from './operators.ts';
 import { addedNames, heldName, rewrite, rewrittenMark } from './rewrite.ts';
 import { timeFrom } from './time-formats.ts';
 
-// eslint-disable-next-line no-restricted-globals -- Only to recognize the globals that the user's code takes.
+// oxlint-disable-next-line no-restricted-globals -- Only to recognize the globals that the user's code takes.
 const globals = globalThis;
 
 /**

@@ -34,7 +34,7 @@ const plainOperators: Readonly<Record<string, (left: number, right: number) => u
   '<=': (left, right) => left <= right,
   '>': (left, right) => left > right,
   '>=': (left, right) => left >= right,
-  // eslint-disable-next-line eqeqeq -- The user's code has this operator.
+  // oxlint-disable-next-line eqeqeq -- The user's code has this operator.
   '==': (left, right) => left == right,
 };
 

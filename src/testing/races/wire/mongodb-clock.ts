@@ -6,7 +6,7 @@ const dataCommands =
 
 /** Variables and operators that give the time, run JavaScript, or report on the server; and the empty timestamp, which it fills in. */
 const clockReads =
-  // eslint-disable-next-line no-control-regex -- BSON is binary.
+  // oxlint-disable-next-line no-control-regex -- BSON is binary.
   /\$\$(?:NOW|CLUSTER_TIME)|\$(?:currentDate|where|function|accumulator|currentOp|\w+Stats|list\w*Sessions)\0|\x11\w+\0{9}/;
 
 /** By default, a server aborts a transaction after a minute, and closes an idle cursor after ten. */
