@@ -11,7 +11,8 @@ export function zooKeeperCommand(
   replies: readonly api.Answer[],
 ): string {
   const outcome = replies.map(outcomeText).findLast((text) => text !== undefined);
-  return outcome === undefined ? commandFor(message) : `${commandFor(message)}: ${outcome}`;
+  const text = outcome === undefined ? commandFor(message) : `${commandFor(message)}: ${outcome}`;
+  return [message, ...replies].some((one) => 'stale' in one) ? `${text} (stale)` : text;
 }
 
 function commandFor(message: api.Request | api.Answer | api.ZnodeOperation): string {

@@ -15,6 +15,7 @@ import {
   missedEvent,
   nodeAt,
   parsePath,
+  seenBy,
   type Tree,
   type Watch,
 } from './tree.ts';
@@ -29,6 +30,8 @@ interface Restore extends EventObject {
 /** A watch, with what it has last seen. */
 interface SeenWatch {
   readonly watch: Watch;
+  /** The last transaction of its follower, if that lagged. */
+  readonly zxid?: number;
   /** Whether its node existed. */
   readonly existed?: boolean;
   /** How many children its directory had, and how many were ever created there. */
@@ -57,13 +60,15 @@ function restoresIn(tree: Tree): readonly Restore[] {
     zxid: tree.zxid,
     watches: watches
       .filter(({ session }) => clientOf(tree, session) === from)
-      .map((watch) => seenBy(tree, watch)),
+      .map((watch) => withLastSeen(tree, watch)),
   }));
 }
 
-function seenBy(tree: Tree, watch: Watch): SeenWatch {
-  if (watch.kind === 'data') return { watch, existed: nodeAt(tree, watch.path) !== undefined };
-  return { watch, children: childCounts(tree, watch.directory) };
+function withLastSeen(tree: Tree, watch: Watch): SeenWatch {
+  const seen = seenBy(tree, watch.session);
+  if (watch.kind === 'child') return { watch, children: childCounts(seen, watch.directory) };
+  const existed = nodeAt(seen, watch.path) !== undefined;
+  return { watch, existed, ...(seen.zxid < tree.zxid && { zxid: seen.zxid }) };
 }
 
 function childCounts(tree: Tree, directory: string): readonly [count: number, created: number] {
@@ -75,7 +80,7 @@ const restore = enqueueActions<Tree, Restore, undefined, AnyEventObject>(
   ({ context, event: { from: to, zxid, watches }, enqueue }) => {
     const open = watches.filter(({ watch }) => clientOf(context, watch.session) === to);
     const waiting = open.filter((seen) => {
-      const missed = missedBy(context, seen, zxid);
+      const missed = missedBy(seenBy(context, seen.watch.session), seen, seen.zxid ?? zxid);
       const event = missed && { ...missed, to };
       if (event !== undefined) enqueue.emit(event);
       return event === undefined;

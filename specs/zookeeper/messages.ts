@@ -63,7 +63,7 @@ export type GetChildren = InSession & {
   readonly directory: string;
   readonly watch: boolean;
 };
-/** Reconnect to the same session. The watches of the old connection are gone. */
+/** Reconnect to the same session. Its watches on nodes are gone, and those on children are restored. */
 export type Connect = InSession & { readonly type: 'connect' };
 /** Restore a watch on a node, and notify me immediately if it would have fired since this transaction. */
 export type SetWatch = InSession & {

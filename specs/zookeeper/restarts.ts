@@ -7,11 +7,12 @@ import {
   type AnyStateMachine,
   type EventObject,
 } from 'xstate';
+import type { WithLag } from './lag.ts';
 import type { InSession } from './messages.ts';
-import { clientOf, type Tree } from './tree.ts';
+import { clientOf } from './tree.ts';
 
 /** The context of a service whose clients can restart. */
-interface WithDetached extends Tree {
+interface WithDetached extends WithLag {
   /** For each client that has restarted, its sessions without a connection. */
   readonly detached?: Readonly<Record<ProcessId, Detached>>;
 }
@@ -70,6 +71,9 @@ function usesDetached({ context, event }: Step): boolean {
 const detach = assign(({ context, event: { from } }: Step) => ({
   watches: context.watches.filter(({ session }) => clientOf(context, session) !== from),
   detached: { ...context.detached, [from]: { newest: context.opened, resumed: [] } },
+  ...(context.lingering && {
+    lingering: context.lingering.filter(({ client }) => client !== from),
+  }),
 }));
 
 /** A request connects its session again. If that session has expired, the client learns it now. */

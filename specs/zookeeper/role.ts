@@ -5,8 +5,15 @@ import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import { treeChangeTexts, zooKeeperCommand } from './commands.ts';
 import type * as api from './messages.ts';
 import { endingConnection } from './crashes.ts';
+import { laggingRole } from './lag.ts';
 import { withRestartingClients } from './restarts.ts';
-import { earlierService, rememberingService, service, type ServiceInput } from './service.ts';
+import {
+  droppingChildWatches,
+  earlierService,
+  rememberingService,
+  service,
+  type ServiceInput,
+} from './service.ts';
 import { directoryText, isSame, parsePath, type Tree, type Znode } from './tree.ts';
 
 /** What a ZooKeeper ensemble contains in a model. */
@@ -34,8 +41,13 @@ export interface EnsembleOptions<Value = string> {
   /** Whether children come in any order, as they do by default. If not, they come in the order of their creation. */
   readonly shuffled?: boolean;
   /**
-   * Whether the role remembers which removed watches were on missing nodes, as it does by default. If not, there are fewer
-   * states, but `setWatch` needs `existed: false` for such a watch.
+   * Whether a session's server can lag behind the leader, as it can by default. If not, there are fewer states: every read is
+   * current, a write fires all its watches at once, and a session's ephemeral nodes are deleted from the oldest.
+   */
+  readonly staleReads?: boolean;
+  /**
+   * Whether `connect` restores the watches on children, and remembers which removed watches were on missing nodes, as it does
+   * by default. If not, there are fewer states, but `setWatch` needs `existed: false` for a watch on a missing node.
    */
   readonly remembersWatches?: boolean;
   /** Whether each connection keeps its order, as it does by default. If not, messages travel over the protocol's network. */
@@ -49,7 +61,7 @@ export interface EnsembleOptions<Value = string> {
  * and it sends them replies and the notifications of their watches. `Value` is the type of the nodes' data, as
  * properties see it: `ensemble<number>({ clients })`.
  *
- * A session may expire at any moment, but it has to only if its client has crashed, or stays paused or cut off.
+ * A read can be stale, unless it follows a `sync`. A session may expire at any moment, but it has to only if its client has crashed, or stays paused or cut off.
  *
  * @throws FaultlineError `FL108` for an unknown or invalid option.
  */
@@ -61,7 +73,8 @@ export function ensemble(options: EnsembleOptions): Role<EnsembleChart<string>, 
 export function ensemble(options: EnsembleOptions): Role {
   requireShape('ensemble() is called', options, optionsShape);
   const { sessionsMax, versions = false, shuffled = true, ordered = true } = options;
-  const chart = options.remembersWatches === false ? service : rememberingService;
+  const { staleReads = true, remembersWatches = true } = options;
+  const chart = remembersWatches ? rememberingService : service;
   const declared = role(withSessionsMax(chart, sessionsMax), {
     input: inputFor(options),
     // The servers log nodes and sessions. In `faultline run` and in older traces, watches survive a restart, too.
@@ -75,6 +88,7 @@ export function ensemble(options: EnsembleOptions): Role {
   });
   return asServer(declared, {
     isOrdered: ordered,
+    ...(staleReads && { withLag: laggingRole }),
     withRestarts: (own) => ({
       chart: withRestartingClients(own.chart),
       durable: [...own.durable, 'detached'],
@@ -91,7 +105,11 @@ export function ensemble(options: EnsembleOptions): Role {
     sentences: { 'session *': ({ event }: { event: { type: string } }) => `${event.type} expires` },
     options,
     asymmetricOptions,
-    ...(options.remembersWatches === undefined && { earlier: earlierEnsembles(options) }),
+    earlier: {
+      ...((staleReads || remembersWatches) && { beforeStaleReads: {} }),
+      ...(options.remembersWatches === undefined && earlierEnsembles(options)),
+    },
+    ...(remembersWatches && { earlierChart: droppingChildWatches }),
   });
 }
 
@@ -215,6 +233,7 @@ const optionsShape = shape.refined(
     heartbeatMs: optional(whole(0)),
     sessionsMax: optional(whole(0)),
     shuffled: optional(flag),
+    staleReads: optional(flag),
     remembersWatches: optional(flag),
     ordered: optional(flag),
     resends: optional(flag),

@@ -51,7 +51,7 @@ export type ServiceInput = Partial<Omit<Tree, 'sessions' | 'opened' | 'watches'>
  *
  * @throws For a request that the model can't answer as ZooKeeper would.
  */
-function isOpen(tree: Tree, asked: Asked): boolean {
+export function isOpen(tree: Tree, asked: Asked): boolean {
   const { from, session, type } = asked;
   const client = clientOf(tree, session);
   if (session > tree.opened || (client !== undefined && client !== from)) {
@@ -95,6 +95,18 @@ const withoutWatches = ({ watches }: Tree, { session }: api.InSession) => ({
 const rewatched = (tree: Tree, { session, path }: api.InSession & About) =>
   withAwaited(tree, session, (paths) => paths.filter((other) => !isSame(other, path)));
 
+/** Adds the watch that a request sets, if any. */
+export function withWatchOf(
+  tree: Tree,
+  asked: api.Exists | api.GetData | api.GetChildren | api.SetWatch,
+): Partial<Tree> {
+  const setsWatch = asked.type === 'setWatch' || asked.watch;
+  return {
+    watches: withWatch(tree, asked),
+    ...('path' in asked && setsWatch && { sessions: rewatched(tree, asked) }),
+  };
+}
+
 /** The changes caused by the end of a session. */
 const endOf = (tree: Tree, { session }: api.InSession): readonly Change[] =>
   ephemeralsOf(tree, session).map((path) => ({ type: 'nodeDeleted', path }));
@@ -115,7 +127,7 @@ const expiryOf = ({ id, timeoutMs }: Session) =>
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2; Apache ZooKeeper 2022, "Programmer's Guide".
  * Differs: a client is notified that its session has expired as soon as it can be reached, without having to ask. A
  * refused write gets no zxid, so that a client that retries forever has finitely many states.
- * Left out: access control, containers, nodes with a TTL, persistent watches, and servers that lag behind.
+ * Left out: access control, containers, nodes with a TTL, and persistent watches. `lag.ts` adds servers that lag behind.
  */
 export const service = setup({
   types: {
@@ -157,12 +169,8 @@ export const service = setup({
       sessions: context.sessions.filter(({ id }) => id !== session),
       ...withoutWatches(context, { session }),
     })),
-    watch: assign(
-      ({ context }, asked: api.Exists | api.GetData | api.GetChildren | api.SetWatch) => ({
-        watches: withWatch(context, asked),
-        ...('path' in asked &&
-          (asked.type === 'setWatch' || asked.watch) && { sessions: rewatched(context, asked) }),
-      }),
+    watch: assign(({ context }, asked: api.Exists | api.GetData | api.GetChildren | api.SetWatch) =>
+      withWatchOf(context, asked),
     ),
     dropWatches: assign(({ context }, asked: api.InSession) => withoutWatches(context, asked)),
     silenceWatches: assign(({ context }, asked: api.InSession) => withoutWatches(context, asked)),
@@ -353,15 +361,30 @@ export const service = setup({
   },
 });
 
-/** The same service, which notes the watches on missing nodes that `connect` removes, as a client library does. */
+/**
+ * The same service, which remembers watches as a client library does. `connect` keeps the watches on children, and notes
+ * which of the removed watches were on missing nodes.
+ */
 export const rememberingService = service.provide({
   actions: {
-    dropWatches: assign(({ context }, asked: api.InSession) => ({
-      ...withoutWatches(context, asked),
-      sessions: withAwaited(context, asked.session, () => awaitedBy(context, asked.session)),
+    dropWatches: assign(({ context }, { session }: api.InSession) => ({
+      watches: context.watches.filter((one) => one.session !== session || one.kind === 'child'),
+      sessions: withAwaited(context, session, () => awaitedBy(context, session)),
     })),
   },
 });
+
+/** A remembering service as older traces have it: `connect` removes the watches on children, too. */
+export function droppingChildWatches(chart: typeof service): typeof service {
+  return chart.provide({
+    actions: {
+      dropWatches: assign(({ context }, asked: api.InSession) => ({
+        ...withoutWatches(context, asked),
+        sessions: withAwaited(context, asked.session, () => awaitedBy(context, asked.session)),
+      })),
+    },
+  });
+}
 
 /** The service of older traces, whose `setWatch` assumes that the node existed. */
 export const earlierService = service.provide({

@@ -30,7 +30,21 @@ export interface Session {
   readonly timeoutMs?: number;
   /** The missing nodes whose watches `connect` has removed, until the client watches them again. Absent if there are none. */
   readonly awaited?: readonly api.Path[];
+  /** The transactions that the session's follower has not applied yet, from the oldest. Absent if there are none. */
+  readonly backlog?: readonly Transaction[];
 }
+
+/** A transaction that has changed nodes. */
+export interface Transaction {
+  /** What a follower has until it applies the transaction. */
+  readonly before: Replica;
+  readonly changes: readonly Change[];
+  /** Present if it deletes the ephemeral nodes of a session, which happens in any order. */
+  readonly endsSession?: true;
+}
+
+/** A server's copy of the nodes. */
+export type Replica = Pick<Tree, 'zxid' | 'nodes' | 'creates'>;
 
 /** The data of the service. */
 export interface Tree<Value = string> {
@@ -59,6 +73,12 @@ export interface Tree<Value = string> {
 export interface Change {
   readonly type: 'nodeCreated' | 'nodeDeleted' | 'nodeDataChanged';
   readonly path: api.Path;
+}
+
+/** The tree as the follower of a session has it. */
+export function seenBy(tree: Tree, session: number): Tree {
+  const next = tree.sessions.find(({ id }) => id === session)?.backlog?.[0];
+  return next === undefined ? tree : { ...tree, ...next.before };
 }
 
 /** The node at a path. */
@@ -240,7 +260,7 @@ export function withWatch(
  */
 export function missedEvent(tree: Tree, asked: api.SetWatch): api.WatchEvent | undefined {
   const { session, path, zxid } = asked;
-  const node = nodeAt(tree, path);
+  const node = nodeAt(seenBy(tree, session), path);
   const wasAwaited = awaitedBy(tree, session).some((other) => isSame(other, path));
   const { existed = !wasAwaited } = asked;
   if (!existed) return node && { type: 'nodeCreated', path };
@@ -250,8 +270,9 @@ export function missedEvent(tree: Tree, asked: api.SetWatch): api.WatchEvent | u
 
 /** The nodes whose creation a session waits for, with a watch that is set or that `connect` has removed. */
 export function awaitedBy(tree: Tree, session: number): readonly api.Path[] {
+  const seen = seenBy(tree, session);
   const watched = tree.watches.flatMap((watch) =>
-    watch.kind === 'data' && watch.session === session && !nodeAt(tree, watch.path)
+    watch.kind === 'data' && watch.session === session && !nodeAt(seen, watch.path)
       ? watch.path
       : [],
   );

@@ -519,8 +519,9 @@ function roleUnder({ crash }: Faults, name: string, role: Role): Role {
     limitOf(crash) > 0 && idsOf(name, role).some((id) => isInScope(crash!, { id, role: name }));
   const isCurrent = !hasEarlierRules(role);
   let changed = role;
+  if (isCurrent && role.rules === undefined) changed = { ...role, ...server.withLag?.(role) };
   if (mayCrash && mayRestart && isCurrent)
-    changed = { ...role, ...server.withCrashes?.(role as never) };
+    changed = { ...changed, ...server.withCrashes?.(changed as never) };
   const closes = mayRestart && noticesRestarts(server);
   if (closes) changed = { ...changed, ...server.withRestarts!(changed) };
   const connection = mayCrash && server.isOrdered ? server.connection : undefined;
@@ -530,11 +531,12 @@ function roleUnder({ crash }: Faults, name: string, role: Role): Role {
   return lateRequests ? withoutLateReplies(changed, lateRequests) : changed;
 }
 
-/** Whether a role follows the rules of an older trace, or those of `faultline run` and its logs. @internal */
+/** Whether a role follows older rules for connections and heartbeats, as in an older trace, `faultline run` and its logs. @internal */
 export function hasEarlierRules(
   role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
 ): boolean {
-  return role.rules !== undefined || role.revivesSessions === true;
+  const { rules, revivesSessions } = role;
+  return (rules !== undefined && rules !== 'beforeStaleReads') || revivesSessions === true;
 }
 
 function idsOf(name: string, { count }: Role): readonly ProcessId[] {

@@ -34,6 +34,8 @@ export interface ServerTraits {
   readonly lateRequests?: LateRequestTraits | undefined;
   /** Changes the role if the server can crash and restart, so that it loses what isn't on its disk. */
   readonly withCrashes?: ((role: never) => Partial<Role>) | undefined;
+  /** Changes the role so that its replicas can lag. Older traces, `faultline run` and its logs have no lag. */
+  readonly withLag?: (role: Role) => Partial<Role>;
   /** What a crash of the server does to its connections. In a model, only a server that can crash has this field. */
   readonly connection?: ConnectionTraits | undefined;
   /** Whether the timer with this ID ends a lifetime that each request tests, so that no request sees an overdue key. */
@@ -78,10 +80,12 @@ export interface ServerTraits {
 }
 
 /**
- * An earlier version of the ready-made servers: before requests could run late and heartbeats had an interval, before a
- * server's crash ended its connections, before a client's restart did, or before the option `remembersWatches` or `ordered`.
+ * An earlier version of the ready-made servers: before reads could be stale, before requests could run late and heartbeats had
+ * an interval, before a server's crash ended its connections, before a client's restart did, or before the option
+ * `remembersWatches` or `ordered`.
  */
 export type ServerVersion =
+  | 'beforeStaleReads'
   | 'beforeLateRequests'
   | 'beforeCrashes'
   | 'beforeRestarts'

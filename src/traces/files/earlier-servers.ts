@@ -18,13 +18,15 @@ const versions: readonly ServerVersion[] = [
   'beforeRestarts',
   'beforeCrashes',
   'beforeLateRequests',
+  'beforeStaleReads',
 ];
 
 const currentStamp = versions.length + 1;
 
 /** The version of the rules that a trace or a link of a model records. Undefined without servers and sessions. */
 export function rulesStampOf({ processes }: Model): number | undefined {
-  const affected = processes.find(followsServerRules);
+  const all = processes.filter(followsServerRules);
+  const affected = all.find(({ rules }) => rules !== undefined) ?? all[0];
   // `faultline run` and logs have no connections, which is no version.
   if (affected === undefined || (affected.revivesSessions && !affected.rules)) return undefined;
   return affected.rules === undefined ? currentStamp : versions.indexOf(affected.rules) + 1;
@@ -71,12 +73,15 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
   const isAtMost = (version: ServerVersion) => versions.indexOf(rules) <= versions.indexOf(version);
   return withChangedRoles(protocol, (role) => {
     const { server } = role;
+    if (rules === 'beforeStaleReads' && !server?.earlier?.[rules]) return role;
     const own = { ...role, rules, revivesSessions: isAtMost('beforeCrashes') };
     if (server === undefined) return own;
     const { earlier = {}, connection } = server;
     const traits: ServerTraits = {
       ...server,
-      connection: connection && { ...connection, repeatsRequests: true },
+      ...(isAtMost('beforeLateRequests') && {
+        connection: connection && { ...connection, repeatsRequests: true },
+      }),
       // Messages and watches survived a crash of the server, and a request could see an overdue key.
       ...(isAtMost('beforeCrashes') && { connection: undefined, expiresOnRequest: undefined }),
       // A restart closed no connection and reset the timers, and a reply could precede its write.
