@@ -75,7 +75,7 @@ export function laggingRole(own: Role): Partial<Role> {
     inputsOf: (process) => own.inputsOf(process).map((input) => withNoneLingering(input)),
     durable: [...own.durable, 'lingering'],
     failures: [...(own.failures ?? []), 'catchUp'],
-    actors: { ...own.actors, replication: { done: [undefined] } },
+    actors: { ...own.actors, replication: { done: [undefined], error: [] } },
     ghostFields: [...(own.ghostFields ?? []), 'stale'],
     ...(own.server && {
       server: {
