@@ -28,7 +28,7 @@ describe('Traces stored by earlier versions', () => {
       'rewatch-remembered.json',
       '#rewatch/-?t=0.1.1.1.1&k=734a14',
       rewatch(),
-      { steps: 4, notes: 0 },
+      { steps: 4, notes: 1 },
     ],
     [
       'rewatch-forgotten.json',

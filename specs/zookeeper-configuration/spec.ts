@@ -256,6 +256,8 @@ export const roles = ({ readers, writes, parts }: ValuesOf<typeof parameters>) =
       ordered: false,
       // No client restores a watch on a missing node.
       remembersWatches: false,
+      // `quiescentFresh` expects a write to send its notifications at once. Lag would also multiply the states.
+      staleReads: false,
       nodes: nodes.map((path) => ({ path, data, czxid: 0, mzxid: 0, ephemeralOwner: null })),
     }),
     writer: role(parts === 1 ? writer : writerOfParts, {

@@ -220,8 +220,10 @@ export const roles = ({ providers, reopenings }: ValuesOf<typeof parameters>) =>
       clients: ['consumer', ...ids],
       // The network below is the connection, so that a check can show what happens without its order.
       ordered: false,
-      // No client restores a watch on a missing node.
+      // The consumer lists the instances again after `connect`, so it needs no restored watch.
       remembersWatches: false,
+      // `settledAccurate` expects a write to send its notifications at once. Lag would also multiply the states.
+      staleReads: false,
     }),
     provider: role(crashable, {
       count: providers,

@@ -129,6 +129,8 @@ export const roles = ({ candidates, sessions }: ValuesOf<typeof parameters>) => 
       ordered: false,
       // No client restores a watch on a missing node.
       remembersWatches: false,
+      // `noLostWakeup` expects a write to send its notifications at once. Lag would also multiply the states.
+      staleReads: false,
       nodes: [{ path: state, data: '0', czxid: 0, mzxid: 0, ephemeralOwner: null }],
     }),
     candidate: role(crashable, {

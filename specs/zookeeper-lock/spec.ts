@@ -125,6 +125,8 @@ export const roles = ({ clients, attempts }: ValuesOf<typeof parameters>) => {
       ordered: false,
       // No client restores a watch on a missing node.
       remembersWatches: false,
+      // `noLostWakeup` expects a write to send its notifications at once. Lag would also multiply the states.
+      staleReads: false,
     }),
     client: role(crashable, {
       count: clients,

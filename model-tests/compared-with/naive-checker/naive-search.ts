@@ -117,7 +117,7 @@ class NaiveSearch {
     const reached = steps.map((step) => ({ ...step, before: start }));
     for (const { before, action, state } of reached) {
       if (this.#reference.isFailure(before, action)) continue;
-      if (['deliver', 'timeout', 'stimulus', 'tick'].includes(action.kind)) return false;
+      if (['deliver', 'timeout', 'stimulus', 'answer', 'tick'].includes(action.kind)) return false;
       const key = this.#reference.key(state);
       if (!['restart', 'resume', 'heal'].includes(action.kind) || seen.has(key)) continue;
       seen.add(key);

@@ -18,7 +18,11 @@ const cases: readonly (readonly [name: string, protocol: Protocol, roles: Roles]
   ],
   ['redis', redisLock, { server: redis({ ordered: false }) }],
   ['redis', redlock, { node: redis({ count: 3, ordered: false }) }],
-  ['ensemble', zookeeper, { service: ensemble({ clients: processIds('client', 2) }) }],
+  [
+    'ensemble',
+    zookeeper,
+    { service: ensemble({ clients: processIds('client', 2), staleReads: false }) },
+  ],
 ];
 
 describe('The exported role of a service', () => {

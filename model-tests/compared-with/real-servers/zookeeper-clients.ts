@@ -70,7 +70,7 @@ export function locking(
     properties: ({ eventually, deadlockFree }) => ({
       finishes: eventually('bob finishes', (view) => view.process('bob').done),
       strongly: eventually('bob finishes', (view) => view.process('bob').done, {
-        fairness: [weak('deliver'), weak('tick'), strong('timeout')],
+        fairness: [weak('deliver'), weak('answer'), weak('tick'), strong('timeout')],
       }),
       noHang: deadlockFree('bob is not stuck', { ends: (view) => view.process('bob').done }),
     }),

@@ -221,7 +221,7 @@ describe.skipIf(!isInstalled('java') || !existsSync(zooKeeperJar))('A real ZooKe
     const real = new ZooKeeperSessions(zooKeeper.port, `/run${runCount}`, versions);
     await real.begin(clients);
     try {
-      return await use(ensemble({ clients, directories: [], versions }), real);
+      return await use(ensemble({ clients, directories: [], versions, staleReads: false }), real);
     } finally {
       await real.end();
     }

@@ -155,6 +155,8 @@ export async function startZooKeeperSubject(): Promise<RunningSubject> {
       directories: [],
       versions: true,
       shuffled: false,
+      // The real server is a single one.
+      staleReads: false,
     }),
     operations: ['write', 'read', 'watch', 'create', 'watch children'],
     pipelines: true,
