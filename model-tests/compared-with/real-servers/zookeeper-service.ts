@@ -65,6 +65,8 @@ interface ClientSession {
   readonly id: bigint;
   /** The missing nodes that the client watches. Like the Java client, it keeps them when it connects again. */
   readonly existWatches: Set<string>;
+  /** The directories whose children the client watches. It restores these watches after `connect`. */
+  readonly childWatches: Set<string>;
 }
 
 /**
@@ -127,6 +129,7 @@ export class ZooKeeperSessions {
   /** Continues all sessions after a restart of the server. */
   async reconnect(): Promise<void> {
     for (const session of this.#sessions) {
+      session.childWatches.clear();
       session.connection &&= await this.#connect(session.client, session.connection.session);
     }
   }
@@ -172,6 +175,8 @@ export class ZooKeeperSessions {
         if ('path' in request && request.watch && (existed || request.type === 'exists')) {
           this.#noteWatch(session, request.path, existed);
         }
+        if (request.type === 'getChildren' && request.watch && existed)
+          session.childWatches.add(request.directory);
         return answer;
       }
       case 'sync':
@@ -179,6 +184,7 @@ export class ZooKeeperSessions {
       case 'connect':
         connection.disconnect();
         session.connection = await this.#connect(client, connection.session);
+        await this.#restoreChildWatches(session);
         return { type: session.connection === undefined ? 'sessionExpired' : 'connected' };
       case 'setWatch': {
         const since = long(this.#zxids[request.zxid] ?? 2n ** 62n);
@@ -195,6 +201,12 @@ export class ZooKeeperSessions {
         session.connection = undefined;
         return { type: 'closed' };
     }
+  }
+
+  async #restoreChildWatches({ connection, childWatches }: ClientSession): Promise<void> {
+    const paths = [...childWatches].map((directory) => this.#path(parsePath(directory)));
+    const since = long(this.#zxids.at(-1)!);
+    await connection?.ask('setWatches', since, int(0), int(0), int(paths.length), ...paths);
   }
 
   #noteWatch({ existWatches }: ClientSession, path: api.Path, existed: boolean): void {
@@ -305,7 +317,13 @@ export class ZooKeeperSessions {
   async #open(client: string, timeoutMs?: number): Promise<void> {
     const connection = await this.#connect(client, newZooKeeperSession(timeoutMs));
     if (connection === undefined) throw new Error('ZooKeeper refuses a new session.');
-    this.#sessions.push({ client, connection, id: connection.session.id, existWatches: new Set() });
+    this.#sessions.push({
+      client,
+      connection,
+      id: connection.session.id,
+      existWatches: new Set(),
+      childWatches: new Set(),
+    });
   }
 
   #connect(to: string, session: ZooKeeperSession) {
@@ -313,8 +331,9 @@ export class ZooKeeperSessions {
       const directory = path.slice(this.#root.length + 1);
       const subject = type === 'nodeChildrenChanged' ? { directory } : { path: this.#parse(path) };
       this.#received.push({ type, to, ...subject });
-      if (type !== 'nodeCreated') return;
-      this.#sessions.find(({ client }) => client === to)?.existWatches.delete(`/${directory}`);
+      const own = this.#sessions.find(({ client }) => client === to);
+      if (type === 'nodeCreated') own?.existWatches.delete(`/${directory}`);
+      else if (type !== 'nodeDataChanged') own?.childWatches.delete(directory);
     };
     return ZooKeeperConnection.open(this.#port, notify, session);
   }

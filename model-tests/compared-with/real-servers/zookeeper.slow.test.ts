@@ -129,8 +129,8 @@ function modelStep(role: Ensemble, recovered: Partial<Tree>, event?: EventData) 
 }
 
 /**
- * The messages that the model allows for a step, as each client gets them. The only freedom that it doesn't explore is the
- * order in which the end of a session deletes its nodes.
+ * The messages that the model allows for a step, as each client gets them. Without lag, the only freedom that it doesn't
+ * explore is the order in which the end of a session deletes its nodes.
  */
 function allowedMessages(role: Ensemble, tree: Tree, event: EventData, real: readonly EventData[]) {
   const isEnd = event.type === 'close' || event.type === 'expire';

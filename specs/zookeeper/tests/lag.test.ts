@@ -136,7 +136,7 @@ describe('A read after a direct message', () => {
   });
 
   it.each<[string, Environment]>([
-    ['timed timeouts', { time: { timeouts: 'timed', tick: 10, delayMax: 10 } }],
+    ['timed timeouts', { time: { timeouts: 'timed', tick: 10 } }],
     ['a restart', { ...accurate, faults: { crash: { roles: ['zk'], max: 1, restart: true } } }],
   ])('can be stale with %s', (_, environment) => {
     const scene = { ann: writesAndTells, environment };
@@ -192,6 +192,14 @@ describe('A follower that lags', () => {
   it('fires the watch of a stale read', () => {
     expect(verdictOf(reader(reading(true, 'waiting')))).toBe('holds');
     expect(verdictOf(reader(reading(false, 'waiting')))).toBe('violated');
+  });
+
+  it('fires a watch that was restored after a crash, but only for a change', () => {
+    const faults = { crash: { roles: ['zk'], max: 1, restart: true } };
+    const scene = { ann: writesAndTells, environment: { ...accurate, faults } };
+    const bob = ['told', { ...read, watch: true }];
+    expect(canHear(/data old, nodeDataChanged/, { ...scene, bob })).toBe(true);
+    expect(canHear(/data new, nodeDataChanged|Changed.*Changed/, { ...scene, bob })).toBe(false);
   });
 
   it('adds a state for each transaction that a session has not seen', () => {
