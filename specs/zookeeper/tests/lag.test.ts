@@ -48,7 +48,8 @@ function scripted(session: number, lines: readonly Line[]) {
 
 type Environment = Pick<Parameters<typeof defineProtocol>[0], 'faults' | 'time'>;
 
-const [a, b] = [parsePath('a'), parsePath('b')];
+const a = parsePath('a');
+const b = parsePath('b');
 const nodes = [{ path: a, data: 'old' }];
 const accurate = { time: { timeouts: 'accurate' } } as const;
 
@@ -78,7 +79,7 @@ function never(wrong: RegExp, { ann, bob, options, environment = accurate }: Sce
   });
 }
 
-const verdictOf = (protocol: Protocol) => checkSync(protocol).verdict;
+const verdictOf = (protocol: Protocol) => checkSync(protocol, { search: 'breadth-first' }).verdict;
 const canHear = (wrong: RegExp, scene: Scene) => {
   const verdict = verdictOf(never(wrong, scene));
   expect(['holds', 'violated']).toContain(verdict);
@@ -136,7 +137,7 @@ describe('A read after a direct message', () => {
   });
 
   it.each<[string, Environment]>([
-    ['timed timeouts', { time: { timeouts: 'timed', tick: 10 } }],
+    ['timed timeouts', { time: { timeouts: 'timed', tick: 10, delayMax: 0 } }],
     ['a restart', { ...accurate, faults: { crash: { roles: ['zk'], max: 1, restart: true } } }],
   ])('can be stale with %s', (_, environment) => {
     const scene = { ann: writesAndTells, environment };
