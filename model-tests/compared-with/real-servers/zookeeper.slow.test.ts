@@ -129,8 +129,8 @@ function modelStep(role: Ensemble, recovered: Partial<Tree>, event?: EventData) 
 }
 
 /**
- * The messages that the model allows for a step, as each client gets them. The only freedom that it doesn't explore is the
- * order in which the end of a session deletes its nodes.
+ * The messages that the model allows for a step, as each client gets them. Without lag, the only freedom that it doesn't
+ * explore is the order in which the end of a session deletes its nodes.
  */
 function allowedMessages(role: Ensemble, tree: Tree, event: EventData, real: readonly EventData[]) {
   const isEnd = event.type === 'close' || event.type === 'expire';
@@ -221,7 +221,7 @@ describe.skipIf(!isInstalled('java') || !existsSync(zooKeeperJar))('A real ZooKe
     const real = new ZooKeeperSessions(zooKeeper.port, `/run${runCount}`, versions);
     await real.begin(clients);
     try {
-      return await use(ensemble({ clients, directories: [], versions }), real);
+      return await use(ensemble({ clients, directories: [], versions, staleReads: false }), real);
     } finally {
       await real.end();
     }
