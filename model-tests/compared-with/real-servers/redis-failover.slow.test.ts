@@ -85,7 +85,7 @@ function expectOutcomes(roles: Roles, outcomes: readonly string[], more: object 
 }
 
 describe('A failover of Redis', () => {
-  const server = redis({ failovers: 1 });
+  const server = redis({ failovers: 1, resends: false, splitBrain: false });
   const redeemTwice = client(
     command('SET', 'voucher', 10),
     command('DEL', 'voucher'),
@@ -126,7 +126,7 @@ describe('A failover of Redis', () => {
     expect(verdicts).toEqual(['violated', 'holds']);
   });
 
-  it('fails a transaction that relies on a watch', () => {
+  it('fails a transaction that relies on a watch, or runs it unguarded', () => {
     const watcher = client(command('WATCH', 'k'), { type: 'exec', commands: [['INCR', 'n']] });
     expectOutcomes({ server, client: watcher }, ['OK 1', 'OK null']);
   });
@@ -160,7 +160,7 @@ describe('A failover of Redis', () => {
   it('can restore the keys that a crash without persistence has lost', () => {
     const get = command('GET', 'k');
     const roles = {
-      server: redis({ failovers: 1, persistent: false }),
+      server: redis({ failovers: 1, persistent: false, splitBrain: false }),
       client: client(command('SET', 'k', 1), get, get),
     };
     expectOutcomes(roles, ['OK 1 1', 'OK 1 null', 'OK null null', 'OK null 1'], crash);
@@ -188,7 +188,10 @@ describe('A failover of Redis', () => {
       ...command('INCR', 'n'),
       to,
     }));
-    const roles = { server: redis({ count: 2, failovers: 1 }), client: client(...steps) };
+    const roles = {
+      server: redis({ count: 2, failovers: 1, resends: false }),
+      client: client(...steps),
+    };
     expectOutcomes(roles, ['1 2 1 2', '1 1 1 2', '1 2 1 1', '1 1 1 1']);
   });
 
@@ -279,7 +282,7 @@ function execute(keys: Keys, step: Exclude<Step, number>, now: number): unknown 
   }
 }
 
-/** All lists of replies, from a model that keeps every request, and can cut off that list before any step. */
+/** All lists of replies, from a model that keeps every request, and can cut off that list before any step, or before a reply. */
 function plainOutcomes(steps: readonly Step[], failovers: number): readonly string[] {
   type Entry = readonly [step: Exclude<Step, number>, time: number];
   const outcomes = new Set<string>();
@@ -299,6 +302,14 @@ function plainOutcomes(steps: readonly Step[], failovers: number): readonly stri
     const waits = steps.slice(0, index).filter((one) => typeof one === 'number');
     const longer = [...log, [step, waits.reduce((sum, ms) => sum + ms, 0)] as const];
     visit(index + 1, longer, left, heard.concat(replay(longer)));
+    // The library resends the request. A release has no reply, so the requests after it can have run as well.
+    let sent: readonly Entry[] = log;
+    for (const next of left > 0 ? steps.slice(index) : []) {
+      if (typeof next === 'number') break;
+      sent = [...sent, [next, longer.at(-1)![1]]];
+      visit(index, sent, left - 1, heard);
+      if (next.type !== 'compareAndDelete') break;
+    }
   };
   visit(0, [], failovers, []);
   return [...outcomes];

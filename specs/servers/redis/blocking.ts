@@ -32,11 +32,6 @@ export function blockedPop(request: BlockedPop, others: readonly BlockedPop[]): 
   return { ...pop, timer: `blocked ${number}` };
 }
 
-/** Whether a timer is the timeout of a blocking command. */
-export function isPopTimer(timer: string): boolean {
-  return /^blocked \d+$/.test(timer);
-}
-
 /** The timeout of a blocking command in milliseconds; 0 for no limit. */
 export function popTimeoutMs({ args }: BlockedPop): number {
   return Math.round(1000 * Number(args.at(-1)));

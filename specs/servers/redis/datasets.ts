@@ -1,6 +1,9 @@
 import { enqueueActions, type AnyEventObject, type EventObject } from 'xstate';
 import type { BlockedPop } from './blocking.ts';
 import { keyTimer, type RedisEntry, type RedisWatches } from './commands.ts';
+import type { OldPrimary } from './old-primary.ts';
+import type { BrokenConnection } from './reconnects.ts';
+import { withFailed } from './watches.ts';
 import type { Stored } from '../../redis-lock/spec.ts';
 
 /** The data that a Redis server copies to its replicas: the built-in lock and the keys. */
@@ -29,6 +32,12 @@ export interface RedisContext extends RedisDataset {
    * replica can have the push without the pop.
    */
   readonly beforePops?: readonly RedisDataset[];
+  /** The server that the last failover has replaced, if it still serves some clients. */
+  readonly oldPrimary?: OldPrimary;
+  /** The connections that a failover breaks while they have requests without a reply. */
+  readonly unanswered?: readonly BrokenConnection[];
+  /** The failure that hits the next request. A stimulus can't name its client, because a server doesn't know its clients. */
+  readonly nextFailure?: 'disconnect' | 'useOldPrimary' | undefined;
 }
 
 /** A time to live is over. */
@@ -51,6 +60,9 @@ type Collect<Event extends EventObject> = Parameters<
   >
 >[0];
 
+/** The part of an action's arguments that changes the server. */
+export type RedisStep = Pick<Parameters<Collect<EventObject>>[0], 'context' | 'enqueue'>;
+
 /** An action that the role adds. It has more data and events than the types of the lock's server know. */
 export function redisAction<Event extends EventObject = EventObject>(collect: Collect<Event>) {
   return enqueueActions(collect);
@@ -65,7 +77,7 @@ export function redisAction<Event extends EventObject = EventObject>(collect: Co
  * @param restarted - The timers that start again even if they are running.
  */
 export function changeDatasets(
-  { context, enqueue }: Pick<Parameters<Collect<EventObject>>[0], 'context' | 'enqueue'>,
+  { context, enqueue }: RedisStep,
   changes: Partial<RedisContext>,
   restarted: readonly string[] = [],
 ): void {
@@ -95,13 +107,19 @@ export function expiriesIn(context: RedisContext) {
   return expiries;
 }
 
-/** The earlier data that a failover or a crash can bring back. */
+/** The earlier data that a failover or a crash can bring back, and the data of an old primary. */
 function copiesIn({
   replicas = [],
   beforePops = [],
   saved,
+  oldPrimary,
 }: RedisContext): readonly RedisDataset[] {
-  return [...replicas, ...beforePops, ...(saved ? [saved] : [])];
+  return [
+    ...replicas,
+    ...beforePops,
+    ...(saved ? [saved] : []),
+    ...(oldPrimary ? [oldPrimary.dataset] : []),
+  ];
 }
 
 /** The first of `ttl key`, `ttl2 key`, … that no copy of the data uses. The timers of the built-in lock have no key. */
@@ -113,9 +131,9 @@ export function freeExpiryTimer(context: RedisContext, key?: string) {
   }
 }
 
-/** The replicas and the snapshot after a timer has fired. A key expires everywhere at the same time. */
+/** The copies of the data after a timer has fired. A key expires everywhere at the same time. */
 export function copiesAfterExpiry(
-  { replicas, beforePops = [], saved }: RedisContext,
+  { replicas, beforePops = [], saved, oldPrimary }: RedisContext,
   timer: string,
 ): Partial<RedisContext> {
   const expire = ({ data = {}, ...lock }: RedisDataset): RedisDataset => ({
@@ -127,6 +145,16 @@ export function copiesAfterExpiry(
   return {
     ...(replicas && { replicas: replicas.map(expire), beforePops: beforePops.map(expire) }),
     ...(saved && { saved: expire(saved) }),
+    ...(oldPrimary && {
+      oldPrimary: {
+        ...oldPrimary,
+        dataset: expire(oldPrimary.dataset),
+        watches: withFailed(
+          oldPrimary.watches,
+          (key) => keyTimer(key, oldPrimary.dataset.data?.[key]) === timer,
+        ),
+      },
+    }),
   };
 }
 

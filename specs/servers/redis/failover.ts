@@ -1,4 +1,5 @@
-import { alterChart } from '#faultline';
+import { alterChart, type Received } from '#faultline';
+import { runsLate } from '#faultline/internal';
 import {
   changeDatasets,
   datasetOf,
@@ -9,6 +10,23 @@ import {
   type RedisDataset,
   type RedisExpiry,
 } from './datasets.ts';
+import {
+  hasLeft,
+  keepOldPrimary,
+  leaveOldPrimary,
+  serveAtOldPrimary,
+  type RedisUseOldPrimary,
+} from './old-primary.ts';
+import {
+  breakConnections,
+  disconnectStimuli,
+  isDisconnected,
+  sendToPrimary,
+  withReconnects,
+  type RedisDisconnect,
+} from './reconnects.ts';
+import type { RedisRequest } from './role.ts';
+import type { RedisScript } from './scripts.ts';
 import type { server } from '../../redis-lock/spec.ts';
 
 /** The next `count` replicas receive all writes so far, except the last `popsBehind` pops of unblocked clients. */
@@ -18,11 +36,21 @@ export interface RedisCatchUp {
   readonly popsBehind: number;
 }
 
-/** The next replica replaces the server. The fields only tell the reader of a trace which writes are lost. */
+/** The next replica replaces the server. `keys` and `lock` only tell the reader of a trace which writes are lost. */
 export interface RedisFailover {
   readonly type: 'failover';
   readonly keys: Readonly<Record<string, 'write' | 'deletion'>>;
   readonly lock: boolean;
+  /** Whether the next `exec` of a watching client runs unguarded, as with ioredis. Otherwise it fails, as with node-redis. */
+  readonly endsWatches?: boolean;
+  /** Whether the old primary keeps running. The watches stay there, so the new primary has none. */
+  readonly keepsOldPrimary?: boolean;
+}
+
+interface FailoverOptions {
+  readonly ttl: number;
+  readonly scripts: Readonly<Record<string, RedisScript>>;
+  readonly resends: boolean;
 }
 
 /**
@@ -30,17 +58,72 @@ export interface RedisFailover {
  * the writes. Unlike a list of all writes, these copies keep the number of states finite.
  *
  * Source: Redis 2025, "Redis replication".
- * Left out: an old primary that still accepts writes, and `WAIT`.
+ * Left out: `WAIT`, and the time that a failover takes.
  *
- * @param reconnect - The action that handles watches and blocked clients after a failover.
+ * @param serve - The action that handles watches and blocked clients after a failover.
  */
-export function withFailovers(chart: typeof server, ttl: number, reconnect: unknown) {
-  return alterChart(withAgingLock(chart, ttl), {
+export function withFailovers(chart: typeof server, serve: unknown, options: FailoverOptions) {
+  const replicated = alterChart(withReconnects(withAgingLock(chart, options.ttl)), {
     on: {
       catchUp: { actions: catchUp },
-      failover: { target: '.starting', actions: [promoteReplica, reconnect] },
+      failover: [
+        // Leaving the state `present` releases the lock's timer, so the old primary takes its copy in a transition of its own.
+        { guard: keepsOldPrimary, actions: keepOldPrimary },
+        {
+          target: '.starting',
+          actions: [promoteReplica, breakConnections(options.resends), serve],
+        },
+      ],
+      useOldPrimary: {
+        actions: redisAction(({ enqueue }) => enqueue.assign({ nextFailure: 'useOldPrimary' })),
+      },
     },
   });
+  return withRouting(replicated, options);
+}
+
+function keepsOldPrimary({ event }: { readonly event: RedisFailover }): boolean {
+  return event.keepsOldPrimary === true;
+}
+
+/** A server that first decides whether a request goes to the old primary or over a broken connection. */
+function withRouting(chart: typeof server, options: FailoverOptions): typeof server {
+  const route = redisAction<Received<RedisRequest>>((step) => {
+    const { context, event, enqueue } = step;
+    const isStale = context.nextFailure === 'useOldPrimary';
+    if (isStale) enqueue.assign({ nextFailure: undefined });
+    if (isStale && serveAtOldPrimary(step, event, options)) return;
+    leaveOldPrimary(step, event.from);
+    sendToPrimary(step, event.from, [event]);
+  });
+  const routed = (types: readonly string[], on: object = {}) => {
+    const own = new Map<string, unknown>(Object.entries(on));
+    const first = { guard: needsRouting, actions: route };
+    return Object.fromEntries(types.map((type) => [type, [first, own.get(type) ?? []].flat()]));
+  };
+  const { on, states } = chart.config;
+  const lockTypes = ['set', 'compareAndDelete', 'compareAndExpire'];
+  return alterChart(chart, {
+    on: routed(['command', 'exec', 'eval'], on),
+    states: {
+      absent: { on: routed(lockTypes, states?.absent?.on) },
+      present: { on: routed(lockTypes, states?.present?.on) },
+    },
+  });
+}
+
+function needsRouting(step: {
+  readonly context: RedisContext;
+  readonly event: Received<RedisRequest>;
+}): boolean {
+  const { context, event } = step;
+  if (
+    context.nextFailure === undefined &&
+    !isDisconnected(context, event.from) &&
+    hasLeft(context, event.from)
+  )
+    return false;
+  return !('isRouted' in event) && !runsLate(event);
 }
 
 /** A server whose lock keeps aging in the copies of its data. A timer of `after` would end with its state. */
@@ -89,18 +172,40 @@ function isOwnLock(step: { readonly context: RedisContext; readonly event: Redis
   return step.context.timer === step.event.timer;
 }
 
-/** The steps of replication that are possible now: a failover, and each way to catch up that changes a replica. */
-export function replicationStimuli(
+/** The failures before, in and after a failover that are possible now. */
+export function failoverStimuli(
+  given: RedisContext,
+  splitBrain: boolean,
+): readonly (RedisFailover | RedisCatchUp | RedisDisconnect | RedisUseOldPrimary)[] {
+  // A check warns if `stimuli` reads a field that the context never has, so the optional fields are read from a copy.
+  const context = { ...given };
+  const mayStray = context.oldPrimary !== undefined && context.nextFailure === undefined;
+  return [
+    ...replicationStimuli(context, splitBrain),
+    ...disconnectStimuli(context),
+    ...(mayStray ? [{ type: 'useOldPrimary' } as const] : []),
+  ];
+}
+
+/** Each kind of failover, and each way to catch up that changes a replica. */
+function replicationStimuli(
   context: RedisContext,
+  splitBrain: boolean,
 ): readonly (RedisFailover | RedisCatchUp)[] {
-  const { replicas = [], beforePops = [] } = context;
+  const { replicas = [], beforePops = [], watches = {} } = context;
   if (replicas[0] === undefined) return [];
   const catchUps = [context, ...beforePops.toReversed()].flatMap((dataset, popsBehind) =>
     replicas.flatMap((replica, index): RedisCatchUp[] =>
       differs(dataset, replica) ? [{ type: 'catchUp', count: index + 1, popsBehind }] : [],
     ),
   );
-  return [{ type: 'failover', ...lostWrites(context, replicas[0]) }, ...catchUps];
+  const failover = { type: 'failover', ...lostWrites(context, replicas[0]) } as const;
+  return [
+    failover,
+    ...(Object.keys(watches).length > 0 ? [{ ...failover, endsWatches: true }] : []),
+    ...(splitBrain ? [{ ...failover, keepsOldPrimary: true }] : []),
+    ...catchUps,
+  ];
 }
 
 /** Whether a copy of the data lacks a write. */
@@ -109,7 +214,10 @@ export function differs(dataset: RedisDataset, copy: RedisDataset): boolean {
   return lock || Object.keys(keys).length > 0;
 }
 
-function lostWrites(primary: RedisDataset, replica: RedisDataset): Omit<RedisFailover, 'type'> {
+function lostWrites(
+  primary: RedisDataset,
+  replica: RedisDataset,
+): Pick<RedisFailover, 'keys' | 'lock'> {
   const own = textsOf(primary);
   const copied = textsOf(replica);
   const keys = [...own.keys.keys(), ...copied.keys.keys()]

@@ -2,6 +2,8 @@ import type { EventObject } from 'xstate';
 import type { RedisEntry, RedisValue } from './commands.ts';
 import type { RedisDataset } from './datasets.ts';
 import type { RedisCatchUp, RedisFailover } from './failover.ts';
+import type { OldPrimary } from './old-primary.ts';
+import type { RedisDisconnect } from './reconnects.ts';
 import { redisSentences } from '../../redis-lock/lab/looks.ts';
 import type { RedisRequest, RedisResponse } from './role.ts';
 import type { Token } from '../../redis-lock/spec.ts';
@@ -48,10 +50,11 @@ function contentText(value: RedisValue | RedisEntry['value']): string {
 
 type Keys = RedisDataset['data'];
 
-/** The changes of the lock, of the keys and of the next replica. The commands imply the others. */
+/** The changes of the lock, of the keys, of the next replica and of an old primary. The commands imply the others. */
 export function redisChangeTexts(name: string, before: never, after: never): readonly string[] {
   if (name === 'key') return [lockText(after)];
   if (name === 'data') return keyTexts(before, after);
+  if (name === 'oldPrimary') return oldPrimaryTexts(before, after);
   return name === 'replicas' ? replicaTexts(before, after) : [];
 }
 
@@ -75,8 +78,16 @@ function replicaTexts(before: readonly RedisDataset[] = [], after: readonly Redi
   const [is] = after;
   // After a failover, the next replica is another one.
   if (was === undefined || is === undefined || before.length !== after.length) return [];
+  return copyTexts('replica', was, is);
+}
+
+function oldPrimaryTexts(before?: OldPrimary, after?: OldPrimary): readonly string[] {
+  return before && after ? copyTexts('old primary', before.dataset, after.dataset) : [];
+}
+
+function copyTexts(name: string, was: RedisDataset, is: RedisDataset): readonly string[] {
   const lock = lockText(was.key) === lockText(is.key) ? [] : [lockText(is.key)];
-  return [...lock, ...keyTexts(was.data, is.data)].map((text) => `replica: ${text}`);
+  return [...lock, ...keyTexts(was.data, is.data)].map((text) => `${name}: ${text}`);
 }
 
 interface Step<Event = EventObject> {
@@ -104,11 +115,19 @@ export const redisCopySentences = {
     const pops = popsBehind === 1 ? 'pop' : `${popsBehind} pops`;
     return `${subject} up${popsBehind === 0 ? '' : `, except for the last ${pops}`}`;
   },
-  failover: ({ process, event: { keys, lock } }: Step<RedisFailover>) => {
+  failover: ({ process, event }: Step<RedisFailover>) => {
+    const { keys, lock, endsWatches = false, keepsOldPrimary = false } = event;
     const lost = Object.entries(keys).map(([key, kind]) =>
       kind === 'deletion' ? `the deletion of ${key}` : `writes to ${key}`,
     );
     if (lock) lost.push('writes to the lock');
-    return `${process} fails over and loses ${lost.join(', ') || 'nothing'}`;
+    if (endsWatches) lost.push('its watches');
+    const rest = keepsOldPrimary ? ', but the old primary keeps running' : '';
+    return `${process} fails over and loses ${lost.join(', ') || 'nothing'}${rest}`;
   },
+  promotion: ({ process }: Step) => `${process} fails over to its replica`,
+  disconnect: ({ process, event: { client } }: Step<RedisDisconnect>) =>
+    `${process} starts to fail over, so ${client ?? 'its next client'} gets no reply`,
+  'reconnect *': () => 'a client library reconnects and resends its requests',
+  useOldPrimary: ({ process }: Step) => `the next request goes to the old primary of ${process}`,
 };

@@ -1,38 +1,26 @@
 import { alterChart, role, withEvent } from '#faultline';
-import { asServer, runsLate, requireShape, shape } from '#faultline/internal';
-import type { ProcessId, Received, Sent } from '#faultline';
-import type { LateClosing, LateRequest, Role, ServerChart } from '#faultline/internal';
+import { asServer, requireShape, shape } from '#faultline/internal';
+import type { Received, Sent } from '#faultline';
+import type { LateClosing, Role, ServerChart } from '#faultline/internal';
 import type { AnyStateMachine, EmittedFrom, EventObject } from 'xstate';
-import {
-  blockedPop,
-  isPopTimer,
-  popTimeoutMs,
-  readyPops,
-  requireUnblocked,
-  type BlockedPop,
-} from './blocking.ts';
-import { dataCommand, Keyspace, redisWords, singleCommand } from './commands.ts';
-import type { RedisArgs, RedisValue, RedisWatches } from './commands.ts';
-import {
-  changeDatasets,
-  datasetOf,
-  expiriesIn,
-  freeExpiryTimer,
-  redisAction,
-  copiesAfterExpiry,
-} from './datasets.ts';
-import type { RedisContext, RedisDataset, RedisExpiry } from './datasets.ts';
-import { replicationStimuli, withAgingLock, withFailovers } from './failover.ts';
+import { dataCommand, redisWords, singleCommand } from './commands.ts';
+import type { RedisArgs, RedisValue } from './commands.ts';
+import { changeDatasets, datasetOf, expiriesIn, redisAction } from './datasets.ts';
+import type { RedisContext } from './datasets.ts';
+import { failoverStimuli, withAgingLock, withFailovers } from './failover.ts';
 import type { RedisCatchUp, RedisFailover } from './failover.ts';
+import { forgetAtOldPrimary, type RedisUseOldPrimary } from './old-primary.ts';
+import { forgetUnanswered, isDisconnected, type RedisDisconnect } from './reconnects.ts';
 import {
   redisChangeTexts,
   redisCopySentences,
   redisMessageText,
   redisTimerSentences,
 } from './role-texts.ts';
-import { runRedisScript, type RedisScript } from './scripts.ts';
+import type { RedisScript } from './scripts.ts';
+import { replyTo, serveAction, type DataRequest } from './serving.ts';
 import { snapshotStimuli, withSnapshots } from './snapshots.ts';
-import { afterLateClosing, lateWatchesIn, withFailed } from './watches.ts';
+import { afterLateClosing, withFailed } from './watches.ts';
 import { server } from '../../redis-lock/spec.ts';
 import type * as lock from '../../redis-lock/spec.ts';
 
@@ -102,15 +90,17 @@ export interface RedisOptions<Count extends number | undefined> {
    * snapshot, and so loses any suffix of the writes.
    */
   readonly persistent?: boolean;
-  /** How often each server can fail over to a replica, which loses any suffix of the writes; 0 by default. */
+  /** How often each server can fail over to a replica, which loses any suffix of the writes and breaks the connections; 0 by default. */
   readonly failovers?: number;
+  /** Whether the old primary can still serve some clients after a failover; true by default. False assumes that it has stopped. */
+  readonly splitBrain?: boolean;
   /** The time to live of the lock if a `set` has no `px`, in milliseconds; 30 by default. */
   readonly ttl?: number;
   /** The scripts that clients can run with `eval`, by name. */
   readonly scripts?: Readonly<Record<string, RedisScript>>;
   /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
   readonly ordered?: boolean;
-  /** Whether a client's library sends a request again if a crash has lost its reply; true by default, as in ioredis. */
+  /** Whether a client's library sends a request again if a crash or a failover has lost its reply; true by default, as in ioredis. */
   readonly resends?: boolean;
 }
 
@@ -120,6 +110,7 @@ const options = record({
   count: optional(shape.whole(0)),
   persistent: optional(shape.flag),
   failovers: optional(shape.whole(0)),
+  splitBrain: optional(shape.flag),
   ttl: optional(shape.whole(1)),
   scripts: optional(
     shape.dictionary(shape.where('a function', (one) => typeof one === 'function')),
@@ -144,15 +135,22 @@ export function redis<const Count extends number | undefined = undefined>(
 ) {
   requireShape('redis() is called', given, options);
   const { count, persistent = true, failovers = 0, ttl = 30, scripts = {}, ordered = true } = given;
+  const { splitBrain = true, resends = true } = given;
   const serve = serveAction(scripts, ordered);
   const alone = withCommands(withLifetimes(server, ttl), serve, failovers);
-  const chart = failovers === 0 ? alone : withFailovers(alone, ttl, serve);
+  const chart = failovers === 0 ? alone : withFailovers(alone, serve, { ttl, scripts, resends });
   const durable: (keyof RedisContext)[] = persistent
     ? ['key', 'fence', 'px', 'data', 'watches']
     : ['watches'];
   // Replicas are other machines, so they outlast a crash even without persistence.
   if (failovers > 0)
-    durable.push('replicas', 'beforePops', ...(persistent ? ['timer' as const] : []));
+    durable.push(
+      'replicas',
+      'beforePops',
+      'oldPrimary',
+      'unanswered',
+      ...(persistent ? ['timer' as const] : []),
+    );
   // eslint-disable-next-line no-restricted-syntax -- `alterChart` keeps a chart's type, and properties need the added keys.
   const declared = role<RedisChart, Count>(chart as unknown as RedisChart, {
     ...(count !== undefined && { count }),
@@ -160,8 +158,8 @@ export function redis<const Count extends number | undefined = undefined>(
     // Without connections, no library reports that a crash has ended a watch.
     durable: ordered ? durable : durable.filter((key) => key !== 'watches'),
     ...(failovers > 0 && {
-      stimuli: ({ context }) => replicationStimuli(context),
-      failures: ['failover', 'catchUp'],
+      stimuli: ({ context }) => failoverStimuli(context, splitBrain),
+      failures: ['failover', 'catchUp', 'disconnect', 'useOldPrimary'],
     }),
   });
   return asServer(declared, {
@@ -171,20 +169,29 @@ export function redis<const Count extends number | undefined = undefined>(
       ...(given.ordered === undefined && { beforeConnections: {} }),
     },
     withRestarts: (own) => ({
-      chart: alterChart(own.chart, { on: { connectionClosed: { actions: forgetClient } } }),
+      chart: alterChart(own.chart, {
+        on: {
+          connectionClosed: {
+            actions: [
+              forgetClient,
+              ...(failovers > 0 ? [forgetUnanswered, forgetAtOldPrimary] : []),
+            ],
+          },
+        },
+      }),
     }),
     ...(given.persistent === undefined && {
-      withCrashes: (own: Role<typeof server>) => savingRole(own, ttl, failovers),
+      withCrashes: (own: Role<typeof server>) => savingRole(own, ttl, failovers, splitBrain),
     }),
     lateRequests: {
       types: ['command', 'exec', 'eval', 'set', 'compareAndDelete', 'compareAndExpire'],
       // A late push can end a blocked pop. `serveAction` itself doesn't answer a late request.
       events: ['reply'],
     },
-    connection: { ...connection, repeatsRequests: given.resends ?? true },
+    connection: { ...connection, repeatsRequests: resends },
     // Redis stores the time at which a key expires, and tests it whenever a command uses the key.
     storesTimers: true,
-    expiresOnRequest: (timer) => !isPopTimer(timer),
+    expiresOnRequest: (timer) => timer.startsWith('ttl'),
     requests: requestsFor(scripts),
     asymmetricRequests: {
       eval: {
@@ -201,20 +208,25 @@ export function redis<const Count extends number | undefined = undefined>(
 }
 
 /** The changes to a role that can crash, and that only keeps its last snapshot. */
-function savingRole(own: Role<typeof server>, ttl: number, failovers: number): Partial<Role> {
+function savingRole(
+  own: Role<typeof server>,
+  ttl: number,
+  failovers: number,
+  splitBrain: boolean,
+): Partial<Role> {
   const saving = withSnapshots(failovers === 0 ? withAgingLock(own.chart, ttl) : own.chart);
   const starting = alterChart(saving, { context: contextFor(failovers, true) });
   const { chart, durable, stimuliOf, chooseStimuli, failures } = role<AnyStateMachine>(starting, {
     durable: ['saved', ...own.durable.filter((key) => !datasetKeys.includes(key))],
-    stimuli: ({ context }) => stimuliOfCopies({ key: null, fence: 0, ...context }),
+    stimuli: ({ context }) => stimuliOfCopies({ key: null, fence: 0, ...context }, splitBrain),
     failures: [...(own.failures ?? []), 'save'],
   });
   const traits = own.server && { ...own.server, sentences: redisCopySentences };
   return { chart, durable, stimuliOf, chooseStimuli, failures, ...(traits && { server: traits }) };
 }
 
-function stimuliOfCopies(context: RedisContext) {
-  return [...replicationStimuli(context), ...snapshotStimuli(context)];
+function stimuliOfCopies(context: RedisContext, splitBrain: boolean) {
+  return [...failoverStimuli(context, splitBrain), ...snapshotStimuli(context)];
 }
 
 const datasetKeys = ['key', 'fence', 'px', 'timer', 'data'];
@@ -224,7 +236,7 @@ type RedisChart = ServerChart<
   typeof server,
   RedisContext,
   EmittedFrom<typeof server> | Sent<RedisReply>,
-  DataRequest | RedisFailover | RedisCatchUp
+  DataRequest | RedisFailover | RedisCatchUp | RedisDisconnect | RedisUseOldPrimary
 >;
 
 function requestsFor(scripts: Readonly<Record<string, RedisScript>>) {
@@ -291,8 +303,6 @@ function withLifetimes(chart: typeof server, ttl: number): typeof server {
   });
 }
 
-type DataRequest = Received<RedisCommand | RedisExec | RedisEval>;
-type KeyExpired = RedisExpiry & { readonly type: 'keyExpired' };
 type PopTimedOut = { readonly type: 'popTimedOut'; readonly timer: string };
 
 type Closing = Received<EventObject> & LateClosing;
@@ -316,9 +326,11 @@ const forgetClient = redisAction<Closing>(({ context, event, enqueue }) => {
  */
 const connection = {
   keys: ['watches'],
-  resends: ({ watches = {}, blocked = [] }: RedisContext) => [
+  resends: ({ watches = {}, blocked = [], unanswered = [] }: RedisContext) => [
     ...Object.keys(watches).map((from) => ({ type: 'restoreWatches', from })),
-    ...blocked.map(({ timer: _timer, ...pop }) => ({ type: 'command', ...pop })),
+    ...blocked
+      .filter(({ from }) => !isDisconnected({ unanswered }, from))
+      .map(({ timer: _timer, ...pop }) => ({ type: 'command', ...pop })),
   ],
   withRestoring: (chart: AnyStateMachine) =>
     alterChart(chart, { on: { restoreWatches: { actions: noteLostWatch } } }),
@@ -348,8 +360,10 @@ function contextFor(failovers: number, hasSnapshots: boolean) {
 
 /** A server that also executes commands on any keys. */
 function withCommands(chart: typeof server, serve: unknown, failovers: number): typeof server {
-  const timeOut = redisAction<PopTimedOut>(({ context: { blocked = [] }, event, enqueue }) => {
-    for (const pop of blocked) if (pop.timer === event.timer) enqueue.emit(replyTo(pop, null));
+  const timeOut = redisAction<PopTimedOut>(({ context, event, enqueue }) => {
+    const { blocked = [] } = context;
+    const pop = blocked.find(({ timer }) => timer === event.timer);
+    if (pop !== undefined && !isDisconnected(context, pop.from)) enqueue.emit(replyTo(pop, null));
     enqueue.assign({ blocked: blocked.filter(({ timer }) => timer !== event.timer) });
   });
   return alterChart(chart, {
@@ -363,132 +377,4 @@ function withCommands(chart: typeof server, serve: unknown, failovers: number): 
       popTimedOut: { actions: timeOut },
     },
   });
-}
-
-/** The action that executes a request, an expiry or the end of a failover, and then serves the blocked clients. */
-function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: boolean) {
-  return redisAction<DataRequest | KeyExpired | RedisFailover>(({ context, event, enqueue }) => {
-    const keys = new Keyspace(context.data ?? {}, (key) => freeExpiryTimer(context, key));
-    let { watches = {}, blocked = [] } = context;
-    let { lateWatches } = context;
-    let expired: Partial<RedisContext> = {};
-    const replies: ReturnType<typeof replyTo>[] = [];
-    if (event.type === 'keyExpired') {
-      keys.deleteByTimer(event.timer);
-      expired = copiesAfterExpiry(context, event.timer);
-    } else if (isOrdered && isLateRequest(event)) {
-      lateWatches = runLate(event, keys, scripts, lateWatches);
-    } else if (event.type !== 'failover') {
-      if (isOrdered) requireUnblocked(blocked, event.from);
-      const value = resultOf(event, keys, watches, scripts);
-      if (value === null && isBlockingPop(event)) {
-        block({ enqueue }, blockedPop(event, blocked), blocked);
-      } else replies.push(replyTo(event, value));
-      watches = watchesAfter(event, watches);
-    }
-    const restarted = keys.newTimers;
-    const beforePops: RedisDataset[] = [];
-    // After a failover, each blocked client sends its command again.
-    for (const pop of event.type === 'failover' ? blocked : readyPops(keys, blocked)) {
-      const before = datasetOf({ ...context, data: keys.entries });
-      const value = keys.execute(pop.args);
-      if (value === null) continue;
-      beforePops.push(before);
-      blocked = blocked.filter((other) => other !== pop);
-      replies.push(replyTo(pop, value));
-      if (pop.timer !== undefined) enqueue.cancel(pop.timer);
-    }
-    const isWritten = (key: string) => event.type === 'failover' || keys.written.has(key);
-    const changes = {
-      ...expired,
-      ...(beforePops.length > 0 && { blocked }),
-      ...(context.replicas?.[0] && { beforePops }),
-      data: keys.entries,
-      watches: withFailed(watches, isWritten),
-      ...lateWatchesIn(
-        context,
-        lateWatches?.map((one) => withFailed(one, isWritten)),
-      ),
-    };
-    changeDatasets({ context, enqueue }, changes, restarted);
-    for (const reply of replies) enqueue.emit(reply);
-  });
-}
-
-/**
- * Executes a late request, and returns the watches of closed connections after it. A late pop needn't block, because it can
- * also run later.
- */
-function runLate(
-  request: DataRequest & LateRequest,
-  keys: Keyspace,
-  scripts: Readonly<Record<string, RedisScript>>,
-  all: readonly RedisWatches[] = [],
-): readonly RedisWatches[] {
-  const { lateConnection = 0 } = request;
-  const watches = all[lateConnection] ?? {};
-  resultOf(request, keys, watches, scripts);
-  return Array.from({ length: Math.max(all.length, lateConnection + 1) }, (_, number) =>
-    number === lateConnection ? watchesAfter(request, watches) : (all[number] ?? {}),
-  );
-}
-
-function isLateRequest(
-  event: DataRequest | RedisFailover,
-): event is DataRequest & { readonly fromEarlierLife: ProcessId } {
-  return runsLate(event);
-}
-
-/** Lets a client wait behind the others, until its timeout. */
-function block(
-  { enqueue }: Pick<Parameters<typeof changeDatasets>[0], 'enqueue'>,
-  pop: BlockedPop,
-  blocked: readonly BlockedPop[],
-): void {
-  enqueue.assign({ blocked: [...blocked, pop] });
-  const { timer } = pop;
-  if (timer !== undefined)
-    enqueue.raise({ type: 'popTimedOut', timer }, { id: timer, delay: popTimeoutMs(pop) });
-}
-
-function isBlockingPop(
-  request: DataRequest,
-): request is DataRequest & { readonly type: 'command' } {
-  return request.type === 'command' && /^B[LR]POP$/.test(nameIn(request));
-}
-
-function replyTo({ from: to, call }: Pick<BlockedPop, 'from' | 'call'>, value: RedisValue) {
-  return { type: 'reply', to, ...(call !== undefined && { call }), value };
-}
-
-function resultOf(
-  request: DataRequest,
-  keys: Keyspace,
-  watches: RedisWatches,
-  scripts: Readonly<Record<string, RedisScript>>,
-): RedisValue {
-  switch (request.type) {
-    case 'command':
-      return ['WATCH', 'UNWATCH'].includes(nameIn(request)) ? 'OK' : keys.execute(request.args);
-    case 'exec':
-      return watches[request.from] === null || watches[request.from]?.length === 0
-        ? null
-        : request.commands.map((args) => keys.execute(args));
-    case 'eval':
-      return runRedisScript(scripts, request, keys);
-  }
-}
-
-function nameIn({ args }: RedisCommand): string {
-  return String(args[0]).toUpperCase();
-}
-
-function watchesAfter(request: DataRequest, watches: RedisWatches): RedisWatches {
-  const { [request.from]: _own, ...others } = watches;
-  if (request.type !== 'command') return request.type === 'exec' ? others : watches;
-  if (nameIn(request) === 'UNWATCH') return others;
-  const own = Object.hasOwn(watches, request.from) ? watches[request.from] : [];
-  if (nameIn(request) !== 'WATCH' || own === null) return watches;
-  const keys = [...(own ?? []), ...request.args.slice(1).map(String)];
-  return { ...others, [request.from]: keys.filter((key, at) => keys.indexOf(key) === at) };
 }

@@ -1,0 +1,164 @@
+/**
+ * The connections that a failover breaks. A role can't take back a reply that is in flight, so the failure `disconnect`
+ * comes first: the client's requests then run without replies. The failover follows, and the client library sends these
+ * requests again. Both steps are timers of 0 ms, because a stimulus wouldn't be fair.
+ *
+ * Source: ioredis 5, the option `autoResendUnfulfilledCommands`.
+ */
+import { alterChart, type ProcessId, type Received } from '#faultline';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { redisAction, type RedisContext, type RedisStep } from './datasets.ts';
+import type { RedisRequest } from './role.ts';
+import type { server, Token } from '../../redis-lock/spec.ts';
+
+/** The connection of a blocked client breaks. Without `client`, the connection of the next request breaks. */
+export interface RedisDisconnect {
+  readonly type: 'disconnect';
+  readonly client?: ProcessId;
+}
+
+/** A connection that a failover breaks. */
+export interface BrokenConnection {
+  readonly from: ProcessId;
+  /** The requests without a reply, oldest first. */
+  readonly requests: readonly Received<RedisRequest>[];
+  /** The ID of the timer with which the library reconnects. It starts at the failover, and new requests wait for it. */
+  readonly timer?: string;
+}
+
+/** Whether a client gets no replies. */
+export function isDisconnected(
+  { unanswered = [] }: Pick<RedisContext, 'unanswered'>,
+  client: ProcessId,
+): boolean {
+  return unanswered.some(({ from }) => from === client);
+}
+
+/** A connection can only break if a failover can follow. */
+export function disconnectStimuli(context: RedisContext): readonly RedisDisconnect[] {
+  const { replicas = [], blocked = [], nextFailure } = context;
+  if (replicas.length === 0 || nextFailure !== undefined) return [];
+  const waiting = new Set(
+    blocked.map(({ from }) => from).filter((from) => !isDisconnected(context, from)),
+  );
+  return [
+    { type: 'disconnect' },
+    ...[...waiting].map((client) => ({ type: 'disconnect', client }) as const),
+  ];
+}
+
+/** A server whose connections can break. */
+export function withReconnects(chart: typeof server): typeof server {
+  const answer = (type: 'ok' | 'nil' | 'extended' | 'notExtended') =>
+    redisAction<Received<EventObject & { readonly token: Token }>>(
+      ({ context, event, enqueue }) => {
+        const { from: to, token } = event;
+        const reply = { type, to, token, ...(type === 'ok' && { fence: context.fence }) };
+        if (!isDisconnected(context, to)) enqueue.emit(reply);
+      },
+    );
+  const untyped: AnyStateMachine = chart;
+  const answering = untyped.provide({
+    actions: {
+      answerOk: answer('ok'),
+      answerNil: answer('nil'),
+      answerExtended: answer('extended'),
+      answerNotExtended: answer('notExtended'),
+    },
+  });
+  return alterChart(answering, {
+    entry: [chart.config.entry ?? [], restartTimers].flat(),
+    on: { disconnect: { actions: disconnect }, reconnect: { actions: reconnect } },
+  });
+}
+
+const disconnect = redisAction<RedisDisconnect>((step) => {
+  const { client } = step.event;
+  if (client === undefined) return step.enqueue.assign({ nextFailure: 'disconnect' });
+  const { blocked = [], unanswered = [] } = step.context;
+  const requests = blocked
+    .filter(({ from }) => from === client)
+    .map(({ timer: _timer, ...pop }) => ({ type: 'command', ...pop }) as const);
+  setUnanswered(step, [...unanswered, { from: client, requests }]);
+});
+
+/** Lets the current primary execute some requests, unless their client waits to reconnect. A broken connection keeps them. */
+export function sendToPrimary(
+  step: RedisStep,
+  from: ProcessId,
+  requests: readonly Received<RedisRequest>[],
+): void {
+  const { unanswered = [], nextFailure } = step.context;
+  const broken = unanswered.find((one) => one.from === from);
+  if (broken !== undefined) {
+    const longer = { ...broken, requests: [...broken.requests, ...requests] };
+    setUnanswered(step, unanswered.with(unanswered.indexOf(broken), longer));
+  } else if (nextFailure === 'disconnect') {
+    step.enqueue.assign({ nextFailure: undefined });
+    setUnanswered(step, [...unanswered, { from, requests }]);
+  }
+  if (broken?.timer !== undefined) return;
+  for (const request of requests) step.enqueue.raise({ ...request, isRouted: true });
+}
+
+/** The action of a failover that ends the broken connections, with their blocked pops. */
+export function breakConnections(resends: boolean) {
+  return redisAction((step) => {
+    const { context, enqueue } = step;
+    const { unanswered = [], blocked = [] } = context;
+    if (context.nextFailure !== undefined) enqueue.assign({ nextFailure: undefined });
+    if (unanswered.length === 0) return;
+    const ended = blocked.filter(({ from }) => isDisconnected(context, from));
+    for (const { timer } of ended) if (timer !== undefined) enqueue.cancel(timer);
+    if (ended.length > 0)
+      enqueue.assign({ blocked: blocked.filter((pop) => !ended.includes(pop)) });
+    setUnanswered(step, resends ? withTimers(unanswered) : []);
+  });
+}
+
+/** Numbers keep the names of symmetric clients out of the timers. */
+function withTimers(connections: readonly BrokenConnection[]): readonly BrokenConnection[] {
+  const free = connections
+    .map((_, index) => `reconnect ${index + 1}`)
+    .filter((id) => connections.every(({ timer }) => timer !== id));
+  return connections.map((one) => ({ ...one, timer: one.timer ?? free.shift() ?? '' }));
+}
+
+const reconnect = redisAction<{ readonly type: 'reconnect'; readonly timer: string }>((step) => {
+  const { context, event, enqueue } = step;
+  const broken = context.unanswered?.find(({ timer }) => timer === event.timer);
+  if (broken === undefined) return;
+  const unanswered = context.unanswered?.filter((one) => one !== broken) ?? [];
+  enqueue.assign({ unanswered });
+  sendToPrimary({ context: { ...context, unanswered }, enqueue }, broken.from, broken.requests);
+});
+
+/** The action for a client that has restarted: its new library resends nothing. */
+export const forgetUnanswered = redisAction<Received<EventObject>>((step) => {
+  const { unanswered = [] } = step.context;
+  const others = unanswered.filter(({ from }) => from !== step.event.from);
+  if (others.length < unanswered.length) setUnanswered(step, others);
+});
+
+const restartTimers = redisAction(({ context, enqueue }) => {
+  const { unanswered = [] } = context;
+  if (unanswered.length > 0)
+    setUnanswered({ context: { ...context, unanswered: [] }, enqueue }, unanswered);
+});
+
+/** Changes the broken connections, and keeps a timer running for the next step of each: the failover, or the reconnect. */
+function setUnanswered(
+  { context, enqueue }: RedisStep,
+  unanswered: readonly BrokenConnection[],
+): void {
+  const timersOf = (all: readonly BrokenConnection[] = []) =>
+    new Set(all.map(({ timer = 'promotion' }) => timer));
+  const was = timersOf(context.unanswered);
+  const is = timersOf(unanswered);
+  enqueue.assign({ unanswered });
+  for (const timer of was) if (!is.has(timer)) enqueue.cancel(timer);
+  for (const timer of is) {
+    const event = timer === 'promotion' ? { type: 'failover' } : { type: 'reconnect', timer };
+    if (!was.has(timer)) enqueue.raise(event, { id: timer, delay: 0 });
+  }
+}
