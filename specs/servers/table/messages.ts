@@ -101,11 +101,15 @@ export interface Row<
   readonly fields: Columns | null;
 }
 
-/** `select * … where … order by …, id limit …` */
+/** `select * … where … order by … limit …` */
 export interface SelectRows<Columns extends object = Fields> extends Conditional<Columns> {
   readonly type: 'select';
-  /** A column, or `id`. Null is the greatest value. Without it, the rows come in any order, and a `limit` is an error. */
-  readonly orderBy?: (keyof Columns & string) | 'id';
+  /**
+   * A column or `id`, or a list such as `['due', 'id']`. Null is the greatest value, and ties come in any order. Without it,
+   * all rows come in any order, and a `limit` is an error.
+   */
+  readonly orderBy?: (keyof Columns & string) | 'id' | readonly ((keyof Columns & string) | 'id')[];
+  /** Whether every column of `orderBy` is in descending order. */
   readonly descending?: boolean;
   readonly limit?: number;
 }

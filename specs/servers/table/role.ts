@@ -1,5 +1,5 @@
 import { alterChart, reply, role, withEvent } from '#faultline';
-import { asServer, requireShape, shape } from '#faultline/internal';
+import { asServer, requireShape, shape, tiesField, withTies } from '#faultline/internal';
 import type { Received, Sent } from '#faultline';
 import type { Role, ServerChart, Shape } from '#faultline/internal';
 import { assign, enqueueActions, setup } from 'xstate';
@@ -95,16 +95,24 @@ export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
     rows: ({ unordered }: SelectedRows) => (unordered === true ? 'rows' : undefined),
     changed: (answer: ChangedRows) => (answer.rows === undefined ? undefined : 'rows'),
   };
-  return asServer(role(chartFor(nulls, input.rows), { input, durable: ['rows'], anyOrder }), {
-    isOrdered: ordered,
-    ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
-    withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
-    lateRequests: { types: ['insert', 'update', 'delete'], events: [] },
-    connection: { repeatsRequests: resends },
-    requests: statementsFor(columns),
-    messageText: statementText,
-    changeTexts: rowChangeTexts,
-  });
+  return asServer(
+    role(chartFor(nulls, input.rows), {
+      input,
+      durable: ['rows'],
+      anyOrder,
+      ghostFields: [tiesField],
+    }),
+    {
+      isOrdered: ordered,
+      ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
+      withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
+      lateRequests: { types: ['insert', 'update', 'delete'], events: [] },
+      connection: { repeatsRequests: resends },
+      requests: statementsFor(columns),
+      messageText: statementText,
+      changeTexts: rowChangeTexts,
+    },
+  );
 }
 
 type TableRole<Columns> = Role<
@@ -180,12 +188,16 @@ const chartFor = (nulls: Fields, initial: RowsById) =>
         const [found] = replied({ rows, initial }, matchingRows({ rows, initial }, [read.row]));
         return { type: 'row', row: read.row, fields: found?.fields ?? null, ...callIn(read) };
       }),
-      answerRows: reply(({ context: { rows } }, select: SelectRows) => ({
-        type: 'rows',
-        rows: replied({ rows, initial }, selectedRows({ rows, initial }, select)),
-        ...(select.orderBy === undefined && { unordered: true }),
-        ...callIn(select),
-      })),
+      answerRows: reply(({ context: { rows } }, select: SelectRows) => {
+        const found = selectedRows({ rows, initial }, select);
+        const answer: SelectedRows = {
+          type: 'rows',
+          rows: found.rows,
+          ...(select.orderBy === undefined && { unordered: true }),
+          ...callIn(select),
+        };
+        return withTies(answer, found.ties);
+      }),
       answerChanged: reply((_, insert: Insertion) => ({
         type: 'changed',
         row: insert.row,
@@ -287,7 +299,7 @@ function statementsFor(columns: readonly string[] | undefined) {
   const select = record({
     call,
     where,
-    orderBy: optional(column),
+    orderBy: optional(shape.either(column, shape.list(column))),
     descending: flag,
     limit: optional(shape.whole(0)),
   });

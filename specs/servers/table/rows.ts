@@ -1,4 +1,5 @@
 import { FaultlineError } from '#faultline';
+import { tiesIn, type Tie } from '#faultline/internal';
 import { byteOrder } from '../etcd/store.ts';
 import type { Cell, ColumnTest, Conditional, Fields, RowCondition, RowId } from './messages.ts';
 import type { SelectedRows, SelectRows, TableRequest } from './messages.ts';
@@ -23,19 +24,30 @@ export interface Assignments {
 
 type Found = SelectedRows['rows'];
 
-/** The rows of a `select`, in order. */
-export function selectedRows(relation: Relation, select: SelectRows): Found {
+/** The rows of a `select` as its reply has them, and their ties. PostgreSQL returns tied rows in any order. */
+export function selectedRows(
+  relation: Relation,
+  select: SelectRows,
+): { readonly rows: Found; readonly ties: readonly Tie[] } {
   const { orderBy, descending = false, limit } = select;
   const found = matchingRows(relation, Object.keys(relation.rows).sort(), select);
-  if (orderBy === undefined) return found;
+  if (orderBy === undefined) return { rows: replied(relation, found), ties: [] };
   const orderOn = (column: string, one: Found[number], other: Found[number]) =>
     orderIn(column, cellAt(relation, one, column), cellAt(relation, other, column));
-  return found
-    .toSorted(
-      (one, other) =>
-        (descending ? -1 : 1) * orderOn(orderBy, one, other) || orderOn('id', one, other),
-    )
-    .slice(0, limit);
+  const compare = (one: Found[number], other: Found[number]) =>
+    [orderBy].flat().reduce((order, column) => order || orderOn(column, one, other), 0);
+  const sorted = replied(
+    relation,
+    found.toSorted(
+      (one, other) => (descending ? -1 : 1) * compare(one, other) || orderOn('id', one, other),
+    ),
+  );
+  const rows = sorted.slice(0, limit);
+  if (orderBy === 'id') return { rows, ties: [] };
+  return {
+    rows,
+    ties: tiesIn(['rows'], sorted, rows.length, (one, other) => compare(one, other) === 0),
+  };
 }
 
 /** The rows that a statement changes. Those of an update have their new fields. */

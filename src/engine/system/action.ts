@@ -8,6 +8,7 @@ import {
 import { jsonData } from '../../protocol/plain-data.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { requestField, type CrashLoss } from '../../protocol/server-crashes.ts';
+import { tiesField } from '../../protocol/ties.ts';
 import { answerText, type Answer } from '../statechart/answer.ts';
 import { withTimeLabels, withTimeTexts, exactDurationText } from '../../protocol/clock-time.ts';
 
@@ -283,7 +284,7 @@ export function stimulusText(event: EventData): string {
 }
 
 function eventLabel(event: EventData): string {
-  return writeEvent(event, ['type', 'from', 'to', requestField]);
+  return writeEvent(event, ['type', 'from', 'to', requestField, tiesField]);
 }
 
 function stimulusLabel(event: EventData): string {

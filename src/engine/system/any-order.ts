@@ -1,5 +1,6 @@
 import { FaultlineError } from '../../base/errors.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
+import { tiesOf, type Tie } from '../../protocol/ties.ts';
 import type { EventData } from './action.ts';
 
 /** The maximum number of situations that first steps in any order may lead through. */
@@ -83,12 +84,15 @@ export function choicesFrom<Item>(
 const itemsMax = 8;
 
 /**
- * A message with its list in every order, if its sender's role declares one in `anyOrder`. The first is the message itself.
+ * A message with its list in every order, if its sender's role declares one in `anyOrder`, or with its ties in every
+ * order. The first is the message itself.
  *
  * @throws FaultlineError `FL104` if the field isn't a list, `FL109` if it has more than 8 items.
  */
 export function listOrders(sender: ProcessDeclaration, message: EventData): readonly EventData[] {
   const { id, role, anyOrder = {} } = sender;
+  const ties = sender.server && tiesOf(message);
+  if (ties !== undefined) return tieOrders(id, message, ties);
   if (!Object.hasOwn(anyOrder, message.type)) return [message];
   const named = anyOrder[message.type];
   const field = typeof named === 'function' ? named(message as never) : named;
@@ -112,9 +116,51 @@ export function listOrders(sender: ProcessDeclaration, message: EventData): read
   return [message, ...others.map((order) => ({ ...message, [field]: order }))];
 }
 
-function arrangements<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
-  if (items.length <= 1) return [items];
+/** The maximum number of ways to break the ties of one reply: as many as the longest list has orders. */
+const tieOrdersMax = 40_320;
+
+function tieOrders(sender: string, message: EventData, ties: readonly Tie[]): readonly EventData[] {
+  const ways = ties
+    .flatMap(({ items, count }) => Array.from({ length: count }, (_, at) => items.length - at))
+    .reduce((product, choices) => product * choices, 1);
+  if (ways > tieOrdersMax) {
+    throw new FaultlineError(
+      'FL109',
+      `${sender} sends "${message.type}" with ties that have more than ${tieOrdersMax} orders.`,
+      `end a table's orderBy with 'id', as in orderBy: ['due', 'id']. In etcd, write sortBy: 'key'.`,
+    );
+  }
+  let orders = [message];
+  for (const { path, start, count, items } of ties) {
+    const chosen = arrangements(items, count);
+    orders = orders.flatMap((one) =>
+      chosen.map((order) => withItems(one, path, start, order) as EventData),
+    );
+  }
+  return [message, ...orders.slice(1)];
+}
+
+/** A copy of some data in which the list at a path has these items from `start` on. */
+function withItems(
+  data: unknown,
+  [key, ...rest]: Tie['path'],
+  start: number,
+  items: readonly unknown[],
+): unknown {
+  if (key === undefined) return (data as unknown[]).toSpliced(start, items.length, ...items);
+  const inner = withItems((data as EventData)[key], rest, start, items);
+  return Array.isArray(data)
+    ? data.with(key as number, inner)
+    : { ...(data as object), [key]: inner };
+}
+
+/** Every sequence of `count` different items. The first one has them in the given order. */
+function arrangements<Item>(
+  items: readonly Item[],
+  count = items.length,
+): readonly (readonly Item[])[] {
+  if (count === 0) return [[]];
   return items.flatMap((first, at) =>
-    arrangements(items.toSpliced(at, 1)).map((rest) => [first, ...rest]),
+    arrangements(items.toSpliced(at, 1), count - 1).map((rest) => [first, ...rest]),
   );
 }

@@ -2,6 +2,7 @@ import { inStep } from '../../base/errors.ts';
 import type { ChosenMove } from '../../searches/walks/live-strategies.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import { listOrders } from '../../engine/system/any-order.ts';
+import { tiesField, tiesOf } from '../../protocol/ties.ts';
 import { cutsSteps } from '../../engine/system/server-restarts.ts';
 import type { FaultKind } from '../../protocol/faults.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
@@ -258,13 +259,16 @@ export class LiveRun {
     return { kind: 'stimulus', event: { type: step.offer.type, n: step.amount } };
   }
 
-  /** Applies the `anyOrder` of the sender's role. */
+  /** Applies the `anyOrder` of the sender's role, and breaks the ties of a server's reply. */
   #inChosenOrder(step: LiveStep, { from, packet }: LiveMessage) {
     const { declaration } = this.findProcess(from);
-    if (declaration.anyOrder === undefined || packet.kind === 'notice') return packet;
+    if (packet.kind === 'notice') return packet;
+    const hasTies = declaration.server && tiesOf(packet.body as EventData);
+    if (declaration.anyOrder === undefined && !hasTies) return packet;
     const orders = listOrders(declaration, packet.body as EventData);
     step.amount ||= 1 + Math.floor(drawFraction(this.options.seed, step.key) * orders.length);
-    return { ...packet, body: orders[(step.amount - 1) % orders.length] };
+    const { [tiesField]: _hidden, ...body } = orders[(step.amount - 1) % orders.length]!;
+    return { ...packet, body };
   }
 
   #passTime(step: LiveStep, process: LiveProcess): void {
