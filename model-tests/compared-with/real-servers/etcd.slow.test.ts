@@ -1,4 +1,4 @@
-import type { Protocol } from '#faultline';
+import { alterChart, type Protocol } from '#faultline';
 import { etcd } from 'faultline/specs/etcd';
 import { describe, expect, it } from 'vitest';
 import { etcdElection } from '../../../specs/etcd-election/spec.ts';
@@ -23,6 +23,12 @@ interface Case {
   readonly does: readonly string[];
 }
 
+/** A test can't make a real watch fall behind at a chosen moment. */
+function withoutLags(server: ReturnType<typeof etcd>): ReturnType<typeof etcd> {
+  const patch = { states: { serving: { on: { fallBehind: undefined } } } };
+  return { ...server, chart: alterChart(server.chart, patch) };
+}
+
 const cases: readonly Case[] = [
   {
     protocol: etcdLock,
@@ -44,7 +50,10 @@ const cases: readonly Case[] = [
     // Its writer creates two keys at once, which only the role lists in etcd's order.
     protocol: {
       ...etcdWatch,
-      rolesFor: (given) => ({ ...etcdWatch.rolesFor(given), server: etcd({ compactions: 3 }) }),
+      rolesFor: (given) => ({
+        ...etcdWatch.rolesFor(given),
+        server: withoutLags(etcd({ compactions: 3 })),
+      }),
     },
     hasManyWatches: true,
     parameters: { watchers: 2, writes: 8, disconnects: 3, compactions: 3, bookmarks: 0 },

@@ -49,7 +49,7 @@ export type Operation<Value = number> =
 
 /** Which keys a range returns, and in which order. A bound of 0 is no bound, as in etcd. */
 export interface RangeFilters {
-  /** By default, `createRevision`; etcd's own default is `key`. Keys that are equal in it are sorted by name. */
+  /** By default, `createRevision`; etcd's own default is `key`. In the role `etcd`, keys that are equal in it come in any order. */
   readonly sortBy?: 'key' | 'createRevision' | 'modRevision' | 'version' | 'value';
   /** Whether the order is descending. False by default. */
   readonly descending?: boolean;

@@ -1,30 +1,28 @@
 import { alterChart, reply, role, withEvent } from '#faultline';
-import { asServer, runsLate, requireShape, shape } from '#faultline/internal';
+import { asServer, runsLate, requireShape, shape, tiesField, withTies } from '#faultline/internal';
 import type { ProcessId, Received, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
-import {
-  assign,
-  emit,
-  enqueueActions,
-  type AnyEventObject,
-  type AnyStateMachine,
-  type EventObject,
-} from 'xstate';
+import { assign, emit, enqueueActions, type AnyStateMachine, type EventObject } from 'xstate';
 import { etcdChangeTexts, etcdMessageText, etcdRequests, leaseTtlHint } from './commands.ts';
 import { serverSentences } from './looks.ts';
 import type * as api from './messages.ts';
-import { server, type Context, type Lease, type Watcher } from './server.ts';
+import { server, type Context, type Lease } from './server.ts';
 import {
-  changesAt,
-  isPrefix,
-  isWithin,
-  keyOf,
   readForgotten,
   resultOf,
+  tiesOfRanges,
   withLease,
   type LeaseTerms,
   type Store,
 } from './store.ts';
+import {
+  lagStimuli,
+  restoresIn,
+  withManyWatches,
+  withRestoring,
+  withSlowWatches,
+  type WatchLag,
+} from './watches.ts';
 
 export type * from './messages.ts';
 export { guarded, putsOrReads, putsUnlessThere, reads, unguarded } from './requests.ts';
@@ -44,7 +42,7 @@ export interface EtcdOptions {
   readonly ttl?: number;
   /** The time between two renewals of a lease by a client library, in milliseconds; a third of its time to live by default. */
   readonly heartbeatMs?: number;
-  /** How many compactions there are; 0 by default. */
+  /** How many compactions there are; 0 by default. A compaction cancels the watches that have fallen behind. */
   readonly compactions?: number;
   /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
   readonly ordered?: boolean;
@@ -104,15 +102,17 @@ export function etcd(given: EtcdOptions = {}): Role {
   const { ordered = true } = given;
   const terms = { leases, sessions, ttl, ordered };
   const chart = withLeaseTerms(withManyWatches(sortingBy('key', server)), terms);
-  const declared = role(chart, {
+  const expiring = leases.map((lease) => ({ type: 'expire', lease }) as const);
+  const declared = role(compactions > 0 ? withSlowWatches(chart) : chart, {
     input: { leases: [...leases, ...sessions], expiries, compactions, progress: 0 },
-    stimuli: [
-      ...leases.map((lease) => ({ type: 'expire', lease }) as const),
-      ...(compactions > 0 ? ['compact' as const] : []),
-    ],
+    stimuli:
+      compactions > 0
+        ? ({ context }) => [...expiring, 'compact', ...lagStimuli(context)]
+        : expiring,
     // In `faultline run` and in older traces, watches survive a restart.
     durable: ['store', 'watchers', 'expiriesLeft', 'compactionsLeft'],
-    failures: ['expire', 'session *'],
+    failures: ['expire', 'session *', ...(compactions > 0 ? ['fallBehind'] : [])],
+    ghostFields: [tiesField],
     awaits: {
       'session *': ({ context: { store }, timer }) => {
         const lease = timer.slice('session '.length);
@@ -151,6 +151,9 @@ export function etcd(given: EtcdOptions = {}): Role {
     sentences: {
       expire: serverSentences.expire,
       compact: serverSentences.compact,
+      fallBehind: ({ event }: Step<WatchLag>) =>
+        `${event.watcher}'s watch ${event.watch} falls behind`,
+      catchUp: () => 'the slow watches catch up',
       'lease *': ({ event }: Step) => `${event.type} expires`,
       'session *': ({ event }: Step) => `${event.type} expires`,
     },
@@ -180,7 +183,7 @@ type EtcdChart<Value> = ServerChart<
   Sent<api.EtcdResponse<Value> | api.WatchProgress> | api.Observation
 >;
 
-/** A server with an order for the ranges that name none. Keys of one transaction have the same create revision, and are sorted by name. */
+/** A server with an order for the ranges that name none. Keys of one transaction have the same create revision, so they tie. */
 const sortingBy = (order: 'key' | 'createRevision', chart: typeof server) =>
   chart.provide({
     actions: {
@@ -191,12 +194,10 @@ const sortingBy = (order: 'key' | 'createRevision', chart: typeof server) =>
               ? { ...one, sortBy: one.sortBy ?? (one.only ? 'createRevision' : order) }
               : one,
           );
-        const result = resultOf(store, {
-          ...txn,
-          success: sorted(txn.success),
-          failure: sorted(txn.failure),
-        });
-        return { type: 'txnResponse', call: txn.call, ...result };
+        const ordered = { ...txn, success: sorted(txn.success), failure: sorted(txn.failure) };
+        const result = resultOf(store, ordered);
+        const ties = order === 'key' ? tiesOfRanges(store, ordered, result) : [];
+        return withTies({ type: 'txnResponse', call: txn.call, ...result } as const, ties);
       }),
     },
   });
@@ -204,156 +205,6 @@ const sortingBy = (order: 'key' | 'createRevision', chart: typeof server) =>
 interface Step<Event = EventObject> {
   readonly context: Context;
   readonly event: Event;
-}
-
-/** An open watch. */
-interface OpenWatch extends Watcher {
-  /** Whether `under` is the only key, and not a prefix. */
-  readonly isExact?: boolean;
-  readonly only?: 'put' | 'delete';
-  /** Present if the watch started at a future revision. */
-  readonly startRevision?: number;
-  /** The context holds a client's newest watch, and this holds its others. */
-  readonly earlier?: readonly OpenWatch[];
-}
-
-type WatchRequest = Received<Extract<api.EtcdRequest, { type: 'watch' }>>;
-
-/** The watches of a client, the oldest first. */
-function watchesOf({ watchers }: Context, client: ProcessId): readonly OpenWatch[] {
-  const stored: OpenWatch | undefined = Object.hasOwn(watchers, client)
-    ? watchers[client]
-    : undefined;
-  if (stored === undefined) return [];
-  const { earlier = [], ...newest } = stored;
-  return [...earlier, newest];
-}
-
-function openedBy(request: WatchRequest, { revision }: Store): OpenWatch {
-  const { watch = 0, only, startRevision = 0 } = request;
-  return {
-    watch,
-    ...(isPrefix(request) ? { under: request.under } : { under: request.key, isExact: true }),
-    ...(only !== undefined && { only }),
-    ...(startRevision > revision + 1 && { startRevision }),
-  };
-}
-
-/** The watchers after a client's watch is closed, and perhaps opened anew. */
-function replacing(context: Context, { from, watch = 0 }: Closed, ...opened: readonly OpenWatch[]) {
-  const all = [...watchesOf(context, from).filter((one) => one.watch !== watch), ...opened];
-  return withWatches(context.watchers, from, all);
-}
-
-function withWatches(watchers: Context['watchers'], client: ProcessId, all: readonly OpenWatch[]) {
-  const { [client]: _replaced, ...others } = watchers;
-  const newest = all.at(-1);
-  if (newest === undefined) return others;
-  return {
-    ...others,
-    [client]: { ...newest, ...(all.length > 1 && { earlier: all.slice(0, -1) }) },
-  };
-}
-
-type Closed = Pick<WatchRequest, 'from' | 'watch'>;
-
-/** The event of a watch for one revision, if there is one. */
-function eventsAt(store: Store, revision: number, to: ProcessId, open: OpenWatch) {
-  const { watch, under, isExact = false, only, startRevision = 0 } = open;
-  const range = isExact ? { key: under } : { under };
-  const changes = changesAt(store, revision, []).filter(
-    (change) => isWithin(keyOf(change), range) && (only === undefined || change.kind === only),
-  );
-  if (changes.length === 0 || revision < startRevision) return [];
-  return [{ type: 'watchResponse', to, watch, revision, changes } as const];
-}
-
-/** A server at which a client can have several watches, with filters, and cancel them. */
-function withManyWatches(chart: typeof server): typeof server {
-  const closeWatch = assign(({ context, event }: Step<Received<api.WatchCancel>>) => ({
-    watchers: replacing(context, event),
-  }));
-  const provided = chart.provide({
-    actions: {
-      openWatch: enqueueActions(({ context, enqueue }, request: WatchRequest) => {
-        const { from, startRevision = 0 } = request;
-        const { store } = context;
-        const open = openedBy(request, store);
-        enqueue.assign({ watchers: replacing(context, request, open) });
-        const first = startRevision === 0 ? store.revision + 1 : startRevision;
-        for (let revision = first; revision <= store.revision; revision += 1) {
-          for (const event of eventsAt(store, revision, from, open)) enqueue.emit(event);
-        }
-      }),
-      cancelWatch: enqueueActions(({ context, enqueue }, { from, watch = 0 }: Closed) => {
-        enqueue.assign({ watchers: replacing(context, { from, watch }) });
-        const { compactRevision } = context.store;
-        enqueue.emit({ type: 'watchCanceled', to: from, watch, compactRevision });
-      }),
-      notifyWatchers: enqueueActions(({ context, enqueue }) => {
-        const { store, watchers } = context;
-        const { revision } = store;
-        enqueue.emit({ type: 'changed', revision, changes: store.history.at(-1) ?? [] });
-        for (const client of Object.keys(watchers)) {
-          for (const open of watchesOf(context, client)) {
-            for (const event of eventsAt(store, revision, client, open)) enqueue.emit(event);
-          }
-        }
-      }),
-    },
-  });
-  return alterChart(provided, {
-    states: {
-      serving: {
-        on: {
-          watchCancel: { actions: closeWatch },
-          // A watch's own stream delays its events.
-          fallBehind: undefined,
-          catchUp: undefined,
-          tellProgress: undefined,
-        },
-      },
-    },
-  });
-}
-
-/** The watches of a client, and the last revision whose events they have sent. */
-interface Restore extends EventObject {
-  readonly from: ProcessId;
-  readonly watches: readonly OpenWatch[];
-  readonly revision: number;
-}
-
-function restoresIn(context: Context): readonly Restore[] {
-  return Object.keys(context.watchers).map((from) => ({
-    type: 'restoreWatches',
-    from,
-    watches: watchesOf(context, from),
-    revision: context.store.revision,
-  }));
-}
-
-/** A server at which watches go on after the last revision that they have seen, unless the next one has been compacted. */
-function withRestoring(chart: AnyStateMachine): AnyStateMachine {
-  const restore = enqueueActions<Context, Restore, undefined, AnyEventObject>(
-    ({ context: { store, watchers }, event: { from: to, watches, revision: seen }, enqueue }) => {
-      const { compactRevision } = store;
-      if (seen + 1 < compactRevision) {
-        const canceled = { type: 'watchCanceled', to, compactRevision };
-        for (const event of watches.map(({ watch }) => ({ ...canceled, watch })))
-          enqueue.emit(event);
-        return;
-      }
-      enqueue.assign({ watchers: withWatches(watchers, to, watches) });
-      for (let revision = seen + 1; revision <= store.revision; revision += 1) {
-        for (const event of watches.flatMap((open) => eventsAt(store, revision, to, open)))
-          enqueue.emit(event);
-      }
-    },
-  );
-  return alterChart(chart, {
-    states: { serving: { on: { restoreWatches: { actions: restore } } } },
-  });
 }
 
 type LeaseOptions = Required<Pick<EtcdOptions, 'leases' | 'sessions' | 'ttl' | 'ordered'>>;

@@ -1,4 +1,5 @@
 import type { ProcessId } from '#faultline';
+import { tiesIn, type Tie } from '#faultline/internal';
 import type * as api from './messages.ts';
 
 /** The data of the server: keys with revisions, the history of changes, and the leases. */
@@ -140,6 +141,27 @@ export type Result = Omit<api.TxnResponse, 'type' | 'call'>;
 export function resultOf(store: Store, transaction: Transaction): Result {
   const { store: after, found } = execute(store, transaction);
   return { succeeded: succeeds(store, transaction), revision: after.revision, found };
+}
+
+/** The ties in the result of a transaction. etcd sorts with Go's `sort.Sort`, which isn't stable, and applies the limit afterward. */
+export function tiesOfRanges(
+  store: Store,
+  transaction: Transaction,
+  result: Result,
+): readonly Tie[] {
+  const operations = result.succeeded ? transaction.success : transaction.failure;
+  const orders = operations.map((one) => (one.kind === 'range' ? one.sortBy : undefined) ?? 'key');
+  if (orders.every((order) => order === 'key')) return [];
+  const success = operations.map((one) => (one.kind === 'range' ? { ...one, limit: 0 } : one));
+  const { found } = execute(store, { compare: [], success, failure: [] });
+  return orders.flatMap((order, index) =>
+    tiesIn(
+      ['found', index],
+      found[index] ?? [],
+      result.found[index]?.length ?? 0,
+      (...both) => orderIn(order, ...both) === 0,
+    ),
+  );
 }
 
 /** The keys in a range, in the order of their creation. */
