@@ -534,7 +534,9 @@ function roleUnder({ crash }: Faults, name: string, role: Role): Role {
 export function hasEarlierRules(
   role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
 ): boolean {
-  return role.rules !== undefined || role.revivesSessions === true;
+  // The version `beforeSplitBrain` only differs in its charts.
+  const isOlder = role.rules !== undefined && role.rules !== 'beforeSplitBrain';
+  return isOlder || role.revivesSessions === true;
 }
 
 function idsOf(name: string, { count }: Role): readonly ProcessId[] {

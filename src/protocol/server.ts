@@ -73,15 +73,19 @@ export interface ServerTraits {
    * out if the user's options choose a behavior that it didn't offer.
    */
   readonly earlier?: Readonly<Partial<Record<ServerVersion, Partial<Role>>>>;
+  /** Takes the steps out of the chart that came after `beforeSplitBrain`. A link counts the enabled steps, so it needs the same ones. */
+  readonly chartBeforeSplitBrain?: (chart: never) => Role['chart'];
   /** Changes the chart back to the one that all `earlier` versions build on. It keeps the user's changes. */
   readonly earlierChart?: (chart: never) => Role['chart'];
 }
 
 /**
- * An earlier version of the ready-made servers: before requests could run late and heartbeats had an interval, before a
- * server's crash ended its connections, before a client's restart did, or before the option `remembersWatches` or `ordered`.
+ * An earlier version of the ready-made servers: before a failover kept the old primary, watches fell behind and ties came
+ * in any order, before requests could run late and heartbeats had an interval, before a server's crash ended its
+ * connections, before a client's restart did, or before the option `remembersWatches` or `ordered`.
  */
 export type ServerVersion =
+  | 'beforeSplitBrain'
   | 'beforeLateRequests'
   | 'beforeCrashes'
   | 'beforeRestarts'

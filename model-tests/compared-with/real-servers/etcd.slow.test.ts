@@ -25,7 +25,7 @@ interface Case {
 
 /** A test can't make a real watch fall behind at a chosen moment. */
 function withoutLags(server: ReturnType<typeof etcd>): ReturnType<typeof etcd> {
-  const patch = { states: { serving: { on: { fallBehind: undefined } } } };
+  const patch = { states: { serving: { on: { fallBehind: { guard: () => false } } } } };
   return { ...server, chart: alterChart(server.chart, patch) };
 }
 

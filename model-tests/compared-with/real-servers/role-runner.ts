@@ -1,5 +1,5 @@
 import { defineProtocol, modelOf, type Protocol } from '#faultline';
-import type { EventData } from '#faultline/internal';
+import { tiesField, type EventData } from '#faultline/internal';
 import { expect } from 'vitest';
 import { initialTransition, transition, type AnyMachineSnapshot } from 'xstate';
 
@@ -69,7 +69,9 @@ export class RoleRunner {
       const { event, id = '', delay, sendId = '' } = params;
       if (type === 'xstate.cancel') this.timers.delete(sendId);
       if (type === 'xstate.raise' && delay !== undefined) this.timers.set(id, { event, delay });
-      return type === 'xstate.emit' && 'to' in event ? [event] : [];
+      if (type !== 'xstate.emit' || !('to' in event)) return [];
+      const { [tiesField]: _hidden, ...message } = event;
+      return [message as EventData];
     });
   }
 }

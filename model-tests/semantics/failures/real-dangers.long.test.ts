@@ -483,8 +483,8 @@ describe('The stamp of the rules', () => {
         earlierServerNotes(replayTrace(protocol, { ...file, serverRules }).model),
       ).toHaveLength(1);
     expect(() => replayTrace(protocol, { ...file, serverRules: 6 })).toThrow('FL503');
-    expect(() => replayTrace(protocol, { ...file, serverRules: 7 })).toThrow(
-      'only knows versions 1 to 6',
+    expect(() => replayTrace(protocol, { ...file, serverRules: 8 })).toThrow(
+      'only knows versions 1 to 7',
     );
   });
 
@@ -505,6 +505,6 @@ describe('The stamp of the rules', () => {
       restartOf('server'),
     );
     const [found] = checkSync(resending).properties;
-    expect(traceToJson(found!.trace!, { spec: 'a', property: found! }).serverRules).toBe(6);
+    expect(traceToJson(found!.trace!, { spec: 'a', property: found! }).serverRules).toBe(7);
   });
 });

@@ -101,7 +101,7 @@ export function etcd(given: EtcdOptions = {}): Role {
   const { leases = [], expiries = 0, sessions = [], ttl = 30, compactions = 0 } = given;
   const { ordered = true } = given;
   const terms = { leases, sessions, ttl, ordered };
-  const chart = withLeaseTerms(withManyWatches(sortingBy('key', server)), terms);
+  const chart = withLeaseTerms(withManyWatches(sortingBy('key', server, true)), terms);
   const expiring = leases.map((lease) => ({ type: 'expire', lease }) as const);
   const declared = role(compactions > 0 ? withSlowWatches(chart) : chart, {
     input: { leases: [...leases, ...sessions], expiries, compactions, progress: 0 },
@@ -128,6 +128,10 @@ export function etcd(given: EtcdOptions = {}): Role {
     ...(given.ordered === undefined && {
       earlier: { beforeConnections: { chart: server, durable: [] } },
     }),
+    chartBeforeSplitBrain: (own: typeof server) =>
+      alterChart(sortingBy('key', own), {
+        states: { serving: { on: { fallBehind: { guard: () => false } } } },
+      }),
     earlierChart: (own: typeof server) => sortingBy('createRevision', own),
     withRestarts: (own) => ({ chart: withClosedStreams(own.chart, terms) }),
     lateRequests: {
@@ -184,7 +188,7 @@ type EtcdChart<Value> = ServerChart<
 >;
 
 /** A server with an order for the ranges that name none. Keys of one transaction have the same create revision, so they tie. */
-const sortingBy = (order: 'key' | 'createRevision', chart: typeof server) =>
+const sortingBy = (order: 'key' | 'createRevision', chart: typeof server, hasTies = false) =>
   chart.provide({
     actions: {
       answer: reply(({ context: { store } }, txn: api.Txn) => {
@@ -196,7 +200,7 @@ const sortingBy = (order: 'key' | 'createRevision', chart: typeof server) =>
           );
         const ordered = { ...txn, success: sorted(txn.success), failure: sorted(txn.failure) };
         const result = resultOf(store, ordered);
-        const ties = order === 'key' ? tiesOfRanges(store, ordered, result) : [];
+        const ties = hasTies ? tiesOfRanges(store, ordered, result) : [];
         return withTies({ type: 'txnResponse', call: txn.call, ...result } as const, ties);
       }),
     },

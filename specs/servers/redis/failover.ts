@@ -82,6 +82,15 @@ export function withFailovers(chart: typeof server, serve: unknown, options: Fai
   return withRouting(replicated, options);
 }
 
+/** A server whose failovers only lose writes, for the links of earlier versions. */
+export function withPlainFailovers(chart: typeof server): typeof server {
+  const isPlain = ({ event }: { readonly event: RedisFailover }) =>
+    (event.endsWatches ?? event.keepsOldPrimary) === undefined;
+  return alterChart(chart, {
+    on: { disconnect: { guard: () => false }, failover: { 0: undefined, 1: { guard: isPlain } } },
+  });
+}
+
 function keepsOldPrimary({ event }: { readonly event: RedisFailover }): boolean {
   return event.keepsOldPrimary === true;
 }

@@ -7,7 +7,7 @@ import { dataCommand, redisWords, singleCommand } from './commands.ts';
 import type { RedisArgs, RedisValue } from './commands.ts';
 import { changeDatasets, datasetOf, expiriesIn, redisAction } from './datasets.ts';
 import type { RedisContext } from './datasets.ts';
-import { failoverStimuli, withAgingLock, withFailovers } from './failover.ts';
+import { failoverStimuli, withAgingLock, withFailovers, withPlainFailovers } from './failover.ts';
 import type { RedisCatchUp, RedisFailover } from './failover.ts';
 import { forgetAtOldPrimary, type RedisUseOldPrimary } from './old-primary.ts';
 import { forgetUnanswered, isDisconnected, type RedisDisconnect } from './reconnects.ts';
@@ -168,6 +168,7 @@ export function redis<const Count extends number | undefined = undefined>(
       ...(!ordered && { beforeCrashes: { durable } }),
       ...(given.ordered === undefined && { beforeConnections: {} }),
     },
+    ...(failovers > 0 && { chartBeforeSplitBrain: withPlainFailovers }),
     withRestarts: (own) => ({
       chart: alterChart(own.chart, {
         on: {

@@ -105,6 +105,7 @@ export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
     {
       isOrdered: ordered,
       ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
+      chartBeforeSplitBrain: (chart: ReturnType<typeof chartFor>) => withoutTies(chart, input.rows),
       withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
       lateRequests: { types: ['insert', 'update', 'delete'], events: [] },
       connection: { repeatsRequests: resends },
@@ -190,13 +191,7 @@ const chartFor = (nulls: Fields, initial: RowsById) =>
       }),
       answerRows: reply(({ context: { rows } }, select: SelectRows) => {
         const found = selectedRows({ rows, initial }, select);
-        const answer: SelectedRows = {
-          type: 'rows',
-          rows: found.rows,
-          ...(select.orderBy === undefined && { unordered: true }),
-          ...callIn(select),
-        };
-        return withTies(answer, found.ties);
+        return withTies(selectAnswer(select, found.rows), found.ties);
       }),
       answerChanged: reply((_, insert: Insertion) => ({
         type: 'changed',
@@ -248,6 +243,26 @@ function changeAnswer(statement: RowChange, rows: SelectedRows['rows']): Reply<R
   const { row } = statement;
   if (rows[0] === undefined) return { type, ...call, row, count: 0 };
   return { type, ...call, row, count: 1, ...(isReturned && { fields: rows[0].fields }) };
+}
+
+function selectAnswer(select: SelectRows, rows: SelectedRows['rows']): SelectedRows {
+  return {
+    type: 'rows',
+    rows,
+    ...(select.orderBy === undefined && { unordered: true }),
+    ...callIn(select),
+  };
+}
+
+/** A table that sorts ties by id, for the links of earlier versions. */
+function withoutTies(chart: ReturnType<typeof chartFor>, initial: RowsById) {
+  return chart.provide({
+    actions: {
+      answerRows: reply(({ context: { rows } }, select: SelectRows) =>
+        selectAnswer(select, selectedRows({ rows, initial }, select).rows),
+      ),
+    },
+  });
 }
 
 function callIn({ call }: CallNumber): CallNumber {

@@ -5,7 +5,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { hasSessions } from '../../engine/system/sessions.ts';
 import { limitOf } from '../../protocol/faults.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { hasEarlierRules, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { Role } from '../../protocol/role.ts';
 import { withChangedRoles } from '../../protocol/server-crashes.ts';
@@ -18,6 +18,7 @@ const versions: readonly ServerVersion[] = [
   'beforeRestarts',
   'beforeCrashes',
   'beforeLateRequests',
+  'beforeSplitBrain',
 ];
 
 const currentStamp = versions.length + 1;
@@ -73,6 +74,8 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
     const { server } = role;
     const own = { ...role, rules, revivesSessions: isAtMost('beforeCrashes') };
     if (server === undefined) return own;
+    const chart = server.chartBeforeSplitBrain?.(role.chart as never) ?? role.chart;
+    if (!isAtMost('beforeLateRequests')) return { ...own, chart };
     const { earlier = {}, connection } = server;
     const traits: ServerTraits = {
       ...server,
@@ -88,7 +91,7 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
     };
     const changed = {
       ...own,
-      chart: server.earlierChart?.(role.chart as never) ?? role.chart,
+      chart: server.earlierChart?.(chart as never) ?? chart,
       ...(isAtMost('beforeCrashes') && earlier.beforeCrashes),
       ...earlier[rules],
       server: traits,
@@ -99,7 +102,9 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
 
 /** A warning if a model has earlier versions of servers, because a check may no longer find its runs. */
 export function earlierServerNotes({ processes }: Model): readonly string[] {
-  const earlier = processes.filter((one) => one.rules !== undefined && followsServerRules(one));
+  const earlier = processes.filter(
+    (one) => one.rules !== undefined && hasEarlierRules(one) && followsServerRules(one),
+  );
   if (earlier.length === 0) return [];
   const names = earlier.map(({ id }) => `"${id}"`);
   return [
