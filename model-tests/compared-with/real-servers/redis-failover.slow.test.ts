@@ -153,8 +153,9 @@ describe('A failover of Redis', () => {
       client: client(1, pop, waitMs, command('LRANGE', 'jobs', 0, -1)),
       producer: client(2, { type: 'exec', commands }),
     });
-    expectOutcomes(rolesWith(2), ['jobs,b ', 'jobs,b b', 'jobs,b a,b'], timed);
-    expectOutcomes(rolesWith(4), ['jobs,b '], timed);
+    // The client gets the first value if the failover has ended the other pop.
+    expectOutcomes(rolesWith(2), ['jobs,a b', 'jobs,b ', 'jobs,b b', 'jobs,b a,b'], timed);
+    expectOutcomes(rolesWith(4), ['jobs,a ', 'jobs,b '], timed);
   });
 
   it('can restore the keys that a crash without persistence has lost', () => {
@@ -205,9 +206,10 @@ describe('A failover of Redis', () => {
       gone: leadsTo('gone', goal, { fairness }),
     };
     const verdictsAfter = (...steps: readonly Step[]) =>
-      check({ server, client: client(...steps) }, properties).properties.map(
-        ({ verdict }) => verdict,
-      );
+      check(
+        { server: redis({ failovers: 1 }), client: client(...steps) },
+        properties,
+      ).properties.map(({ verdict }) => verdict);
     expect(verdictsAfter(command('SET', 'k', 1))).toEqual(['violated', 'violated']);
     // A key that comes back expires, unless the failover has lost its time to live.
     expect(verdictsAfter(command('SET', 'k', 1, 'PX', 5), command('DEL', 'k'))).toEqual([
@@ -232,7 +234,7 @@ describe('A failover of Redis', () => {
   it('leaves finitely many states if a client writes forever', () => {
     const entry = send('server', command('SET', 'k', 1, 'PX', 5) as never);
     const writer = role(createMachine({ entry, on: { reply: { actions: entry } } }));
-    const properties = { fine: invariant('fine', (view) => view.messages.length === 1) };
+    const properties = { fine: invariant('fine', (view) => view.messages.length <= 1) };
     expect(check({ server: redis({ failovers: 2 }), writer }, properties).verdict).toBe('holds');
   });
 });

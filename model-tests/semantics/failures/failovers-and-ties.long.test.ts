@@ -6,8 +6,10 @@ import { table } from 'faultline/specs/table';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import type { EventData, Role } from '#faultline/internal';
+import { linkIn } from '../../../src/traces/files/link.ts';
+import { traceOfLink } from '../../../src/traces/files/trace-link.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
-import { restartOf } from './restarting-clients.ts';
+import { restartOf, twoRequests, withClient } from './restarting-clients.ts';
 
 /** A request, a pause in milliseconds, the name of a client that must finish first, or null to await one more message. */
 type Step = object | number | string | null;
@@ -296,5 +298,42 @@ describe('Ties come in any order', () => {
     expect(after([puts('a'), puts('b')], { only: 'first' })).toEqual(['a']);
     expect(after([puts('a'), puts('b')], { sortBy: 'value' })).toEqual(['ab', 'ba']);
     expect(after([puts('a', 'b')], { sortBy: 'key', limit: 1 })).toEqual(['a']);
+  });
+});
+
+describe('A link of version 6 still opens', () => {
+  const puts = ['a', 'b'].map((name) => ({ kind: 'put', key: ['k', name], value: 1 }) as const);
+  const select = { type: 'select', orderBy: 'd' };
+
+  it.each<[string, Role, object, number]>([
+    [
+      't=0.1.0.1.1.1&k=57c3fc',
+      redis({ failovers: 2 }),
+      twoRequests(
+        command('WATCH', 'a'),
+        { type: 'exec', commands: [] },
+        ({ value }) => value === null,
+      ),
+      5,
+    ],
+    [
+      't=0.1.1.1.1&k=c6eee9',
+      etcd({ compactions: 1 }),
+      twoRequests(
+        unguarded(1, puts.slice(0, 1)),
+        { type: 'watch', under: ['k'], startRevision: 2 },
+        ({ type }) => type === 'watchResponse',
+      ),
+      4,
+    ],
+    [
+      't=0.0.0.0.0&k=c879d6',
+      table({ a: { d: 1 }, b: { d: 1 } }),
+      twoRequests(select, { ...select, limit: 1 }, () => true),
+      4,
+    ],
+  ])('%s', (steps, server, chart, length) => {
+    const { trace } = traceOfLink(withClient(server, chart, {}), linkIn(`#x/-?r=6&${steps}`)!);
+    expect(trace.steps).toHaveLength(length);
   });
 });

@@ -20,7 +20,7 @@ import {
 import {
   breakConnections,
   disconnectStimuli,
-  isDisconnected,
+  hasUnanswered,
   sendToPrimary,
   withReconnects,
   type RedisDisconnect,
@@ -128,7 +128,7 @@ function needsRouting(step: {
   const { context, event } = step;
   if (
     context.nextFailure === undefined &&
-    !isDisconnected(context, event.from) &&
+    !hasUnanswered(context, event.from) &&
     hasLeft(context, event.from)
   )
     return false;

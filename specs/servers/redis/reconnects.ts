@@ -22,7 +22,7 @@ export interface BrokenConnection {
   readonly from: ProcessId;
   /** The requests without a reply, oldest first. */
   readonly requests: readonly Received<RedisRequest>[];
-  /** The ID of the timer with which the library reconnects. It starts at the failover, and new requests wait for it. */
+  /** The ID of the timer with which the library resends the next request. It starts at the failover, and new requests wait for it. */
   readonly timer?: string;
 }
 
@@ -31,6 +31,11 @@ export function isDisconnected(
   { unanswered = [] }: Pick<RedisContext, 'unanswered'>,
   client: ProcessId,
 ): boolean {
+  return unanswered.some(({ from, timer }) => from === client && timer === undefined);
+}
+
+/** Whether a client's library still has to resend some requests. */
+export function hasUnanswered({ unanswered = [] }: RedisContext, client: ProcessId): boolean {
   return unanswered.some(({ from }) => from === client);
 }
 
@@ -39,7 +44,7 @@ export function disconnectStimuli(context: RedisContext): readonly RedisDisconne
   const { replicas = [], blocked = [], nextFailure } = context;
   if (replicas.length === 0 || nextFailure !== undefined) return [];
   const waiting = new Set(
-    blocked.map(({ from }) => from).filter((from) => !isDisconnected(context, from)),
+    blocked.map(({ from }) => from).filter((from) => !hasUnanswered(context, from)),
   );
   return [
     { type: 'disconnect' },
@@ -126,11 +131,17 @@ function withTimers(connections: readonly BrokenConnection[]): readonly BrokenCo
 
 const reconnect = redisAction<{ readonly type: 'reconnect'; readonly timer: string }>((step) => {
   const { context, event, enqueue } = step;
-  const broken = context.unanswered?.find(({ timer }) => timer === event.timer);
+  const { unanswered = [], nextFailure } = context;
+  const broken = unanswered.find(({ timer }) => timer === event.timer);
   if (broken === undefined) return;
-  const unanswered = context.unanswered?.filter((one) => one !== broken) ?? [];
-  enqueue.assign({ unanswered });
-  sendToPrimary({ context: { ...context, unanswered }, enqueue }, broken.from, broken.requests);
+  const others = unanswered.filter((one) => one !== broken);
+  const ended = { context: { ...context, unanswered: others }, enqueue };
+  enqueue.assign({ unanswered: others });
+  // One request at a time lets other steps come between them. If the connection breaks again, it keeps all of them.
+  const count = nextFailure === 'disconnect' ? broken.requests.length : 1;
+  const requests = broken.requests.slice(count);
+  if (requests.length > 0) setUnanswered(ended, [...others, { ...broken, requests }]);
+  sendToPrimary(ended, broken.from, broken.requests.slice(0, count));
 });
 
 /** The action for a client that has restarted: its new library resends nothing. */

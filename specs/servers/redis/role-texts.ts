@@ -128,6 +128,6 @@ export const redisCopySentences = {
   promotion: ({ process }: Step) => `${process} fails over to its replica`,
   disconnect: ({ process, event: { client } }: Step<RedisDisconnect>) =>
     `${process} starts to fail over, so ${client ?? 'its next client'} gets no reply`,
-  'reconnect *': () => 'a client library reconnects and resends its requests',
+  'reconnect *': () => 'a client library resends a request',
   useOldPrimary: ({ process }: Step) => `the next request goes to the old primary of ${process}`,
 };
