@@ -1,5 +1,13 @@
 /** The dangers of a failover of Redis, of a compaction of etcd, and of ties in sorted replies. */
-import { checkSync, defineProtocol, role, send, type Protocol } from 'faultline';
+import {
+  checkSync,
+  defaultFairness,
+  defineProtocol,
+  role,
+  send,
+  weak,
+  type Protocol,
+} from 'faultline';
 import { etcd, reads, unguarded } from 'faultline/specs/etcd';
 import { redis } from 'faultline/specs/redis';
 import { table } from 'faultline/specs/table';
@@ -230,10 +238,14 @@ describe('A compaction of etcd', () => {
       roles: () => ({ server, one: role(createMachine(chart as never)) }),
       ...more,
       properties: ({ leadsTo }) => ({
-        learns: leadsTo('learns', {
-          whenever: () => true,
-          eventually: (view) => (view.process('one').context as Heard).heard.length === 2,
-        }),
+        learns: leadsTo(
+          'learns',
+          {
+            whenever: () => true,
+            eventually: (view) => (view.process('one').context as Heard).heard.length === 2,
+          },
+          { fairness: [...defaultFairness, weak('restart')] },
+        ),
       }),
     });
     return checkSync(protocol).verdict;

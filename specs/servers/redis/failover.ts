@@ -1,5 +1,6 @@
 import { alterChart, type Received } from '#faultline';
 import { runsLate } from '#faultline/internal';
+import type { AnyStateMachine } from 'xstate';
 import {
   changeDatasets,
   datasetOf,
@@ -96,7 +97,7 @@ function keepsOldPrimary({ event }: { readonly event: RedisFailover }): boolean 
 }
 
 /** A server that first decides whether a request goes to the old primary or over a broken connection. */
-function withRouting(chart: typeof server, options: FailoverOptions): typeof server {
+function withRouting(chart: AnyStateMachine, options: FailoverOptions): AnyStateMachine {
   const route = redisAction<Received<RedisRequest>>((step) => {
     const { context, event, enqueue } = step;
     const isStale = context.nextFailure === 'useOldPrimary';

@@ -9,7 +9,7 @@ import { alterChart, type ProcessId, type Received } from '#faultline';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { redisAction, type RedisContext, type RedisStep } from './datasets.ts';
 import type { RedisRequest } from './role.ts';
-import type { server, Token } from '../../redis-lock/spec.ts';
+import type { Token } from '../../redis-lock/spec.ts';
 
 /** The connection of a blocked client breaks. Without `client`, the connection of the next request breaks. */
 export interface RedisDisconnect {
@@ -53,7 +53,7 @@ export function disconnectStimuli(context: RedisContext): readonly RedisDisconne
 }
 
 /** A server whose connections can break. */
-export function withReconnects(chart: typeof server): typeof server {
+export function withReconnects(chart: AnyStateMachine): AnyStateMachine {
   const answer = (type: 'ok' | 'nil' | 'extended' | 'notExtended') =>
     redisAction<Received<EventObject & { readonly token: Token }>>(
       ({ context, event, enqueue }) => {
@@ -62,8 +62,7 @@ export function withReconnects(chart: typeof server): typeof server {
         if (!isDisconnected(context, to)) enqueue.emit(reply);
       },
     );
-  const untyped: AnyStateMachine = chart;
-  const answering = untyped.provide({
+  const answering = chart.provide({
     actions: {
       answerOk: answer('ok'),
       answerNil: answer('nil'),

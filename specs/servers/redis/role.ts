@@ -139,18 +139,7 @@ export function redis<const Count extends number | undefined = undefined>(
   const serve = serveAction(scripts, ordered);
   const alone = withCommands(withLifetimes(server, ttl), serve, failovers);
   const chart = failovers === 0 ? alone : withFailovers(alone, serve, { ttl, scripts, resends });
-  const durable: (keyof RedisContext)[] = persistent
-    ? ['key', 'fence', 'px', 'data', 'watches']
-    : ['watches'];
-  // Replicas are other machines, so they outlast a crash even without persistence.
-  if (failovers > 0)
-    durable.push(
-      'replicas',
-      'beforePops',
-      'oldPrimary',
-      'unanswered',
-      ...(persistent ? ['timer' as const] : []),
-    );
+  const durable = durableKeys(persistent, failovers);
   // eslint-disable-next-line no-restricted-syntax -- `alterChart` keeps a chart's type, and properties need the added keys.
   const declared = role<RedisChart, Count>(chart as unknown as RedisChart, {
     ...(count !== undefined && { count }),
@@ -206,6 +195,22 @@ export function redis<const Count extends number | undefined = undefined>(
     hidesState: true,
     sentences: failovers === 0 ? redisTimerSentences : redisCopySentences,
   });
+}
+
+function durableKeys(persistent: boolean, failovers: number): (keyof RedisContext)[] {
+  const durable: (keyof RedisContext)[] = persistent
+    ? ['key', 'fence', 'px', 'data', 'watches']
+    : ['watches'];
+  // Replicas are other machines, so they outlast a crash even without persistence.
+  if (failovers > 0)
+    durable.push(
+      'replicas',
+      'beforePops',
+      'oldPrimary',
+      'unanswered',
+      ...(persistent ? ['timer' as const] : []),
+    );
+  return durable;
 }
 
 /** The changes to a role that can crash, and that only keeps its last snapshot. */

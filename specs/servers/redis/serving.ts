@@ -48,7 +48,7 @@ export function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOr
         block({ enqueue }, blockedPop(event, blocked), blocked);
       } else replies.push(replyTo(event, value));
       watches = watchesAfter(event, watches);
-    } else if (event.endsWatches === true) watches = {};
+    } else watches = watchesAfterFailover(event, watches);
     const restarted = keys.newTimers;
     const beforePops: RedisDataset[] = [];
     // After a failover, each blocked client sends its command again.
@@ -74,7 +74,8 @@ export function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOr
       ),
     };
     changeDatasets({ context, enqueue }, changes, restarted);
-    for (const reply of replies) if (!isDisconnected(context, reply.to)) enqueue.emit(reply);
+    for (const reply of replies.filter(({ to }) => !isDisconnected(context, to)))
+      enqueue.emit(reply);
   });
 }
 
@@ -94,6 +95,13 @@ function runLate(
   return Array.from({ length: Math.max(all.length, lateConnection + 1) }, (_, number) =>
     number === lateConnection ? watchesAfter(request, watches) : (all[number] ?? {}),
   );
+}
+
+function watchesAfterFailover(
+  { endsWatches = false }: RedisFailover,
+  watches: RedisWatches,
+): RedisWatches {
+  return endsWatches ? {} : watches;
 }
 
 function isLateRequest(
