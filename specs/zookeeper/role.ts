@@ -105,11 +105,8 @@ export function ensemble(options: EnsembleOptions): Role {
     sentences: { 'session *': ({ event }: { event: { type: string } }) => `${event.type} expires` },
     options,
     asymmetricOptions,
-    earlier: {
-      ...((staleReads || remembersWatches) && { beforeStaleReads: {} }),
-      ...(options.remembersWatches === undefined && earlierEnsembles(options)),
-    },
-    ...(remembersWatches && { earlierChart: droppingChildWatches }),
+    ...(options.remembersWatches === undefined && { earlier: earlierEnsembles(options) }),
+    ...(remembersWatches && { chartBeforeLag: droppingChildWatches }),
   });
 }
 

@@ -77,6 +77,7 @@ export {
   type LateClosing,
   type LateRequest,
 } from '../protocol/late-requests.ts';
+export { tiesField, tiesIn, withTies, type Tie } from '../protocol/ties.ts';
 export { requireShape, shape, type Shape } from '../protocol/shape.ts';
 export { assignmentOf, eventsEmittedBy } from '../engine/xstate.ts';
 export { withAnswer, withCall } from '../protocol/history.ts';

@@ -519,7 +519,7 @@ function roleUnder({ crash }: Faults, name: string, role: Role): Role {
     limitOf(crash) > 0 && idsOf(name, role).some((id) => isInScope(crash!, { id, role: name }));
   const isCurrent = !hasEarlierRules(role);
   let changed = role;
-  if (isCurrent && role.rules === undefined) changed = { ...role, ...server.withLag?.(role) };
+  if (isCurrent) changed = { ...role, ...server.withLag?.(role) };
   if (mayCrash && mayRestart && isCurrent)
     changed = { ...changed, ...server.withCrashes?.(changed as never) };
   const closes = mayRestart && noticesRestarts(server);
@@ -536,7 +536,7 @@ export function hasEarlierRules(
   role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
 ): boolean {
   const { rules, revivesSessions } = role;
-  return (rules !== undefined && rules !== 'beforeStaleReads') || revivesSessions === true;
+  return (rules !== undefined && rules !== 'beforeLag') || revivesSessions === true;
 }
 
 function idsOf(name: string, { count }: Role): readonly ProcessId[] {

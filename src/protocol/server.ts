@@ -40,7 +40,7 @@ export interface ServerTraits {
   /** Changes the role if the server can crash and restart, so that it loses what isn't on its disk. */
   readonly withCrashes?: ((role: never) => Partial<Role>) | undefined;
   /** Changes the role so that its replicas can lag. Older traces, `faultline run` and its logs have no lag. */
-  readonly withLag?: (role: Role) => Partial<Role>;
+  readonly withLag?: ((role: Role) => Partial<Role>) | undefined;
   /** What a crash of the server does to its connections. In a model, only a server that can crash has this field. */
   readonly connection?: ConnectionTraits | undefined;
   /** Whether the timer with this ID ends a lifetime that each request tests, so that no request sees an overdue key. */
@@ -80,17 +80,24 @@ export interface ServerTraits {
    * out if the user's options choose a behavior that it didn't offer.
    */
   readonly earlier?: Readonly<Partial<Record<ServerVersion, Partial<Role>>>>;
+  /** Takes the steps out of the chart that came after `beforeLag`. A link counts the enabled steps, so it needs the same ones. */
+  readonly chartBeforeLag?: (chart: never) => Role['chart'];
   /** Changes the chart back to the one that all `earlier` versions build on. It keeps the user's changes. */
   readonly earlierChart?: (chart: never) => Role['chart'];
 }
 
 /**
- * An earlier version of the ready-made servers: before reads could be stale, before requests could run late and heartbeats had
- * an interval, before a server's crash ended its connections, before a client's restart did, or before the option
- * `remembersWatches` or `ordered`.
+ * An earlier version of the ready-made servers. From the newest, these are the versions before:
+ *
+ * - replicas and watches could lag, calls could overtake each other, and ties came in any order
+ * - requests could run late, and heartbeats had an interval
+ * - a server's crash ended its connections
+ * - a client's restart ended its connections
+ * - the option `remembersWatches`
+ * - the option `ordered`
  */
 export type ServerVersion =
-  | 'beforeStaleReads'
+  | 'beforeLag'
   | 'beforeLateRequests'
   | 'beforeCrashes'
   | 'beforeRestarts'

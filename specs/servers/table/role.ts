@@ -1,5 +1,5 @@
 import { alterChart, reply, role, withEvent } from '#faultline';
-import { asServer, requireShape, shape } from '#faultline/internal';
+import { asServer, requireShape, shape, tiesField, withTies } from '#faultline/internal';
 import type { Received, Sent } from '#faultline';
 import type { Role, ServerChart, Shape } from '#faultline/internal';
 import { assign, enqueueActions, setup } from 'xstate';
@@ -98,18 +98,27 @@ export function table(rows: RowsById = {}, options: TableOptions = {}): Role {
     rows: ({ unordered }: SelectedRows) => (unordered === true ? 'rows' : undefined),
     changed: (answer: ChangedRows) => (answer.rows === undefined ? undefined : 'rows'),
   };
-  return asServer(role(chartFor(nulls, input.rows), { input, durable: ['rows'], anyOrder }), {
-    isOrdered: ordered,
-    // A pool runs each statement on any free connection.
-    ...(options.ordered === undefined && { overtakes: () => true }),
-    ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
-    withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
-    lateRequests: { types: ['insert', 'update', 'delete'], events: [] },
-    connection: { repeatsRequests: resends },
-    requests: statementsFor(columns),
-    messageText: statementText,
-    changeTexts: rowChangeTexts,
-  });
+  return asServer(
+    role(chartFor(nulls, input.rows), {
+      input,
+      durable: ['rows'],
+      anyOrder,
+      ghostFields: [tiesField],
+    }),
+    {
+      isOrdered: ordered,
+      // A pool runs each statement on any free connection.
+      ...(options.ordered === undefined && { overtakes: () => true }),
+      ...(Object.keys(options).length === 0 && { earlier: { beforeConnections: {} } }),
+      chartBeforeLag: (chart: ReturnType<typeof chartFor>) => withoutTies(chart, input.rows),
+      withRestarts: ({ chart }) => ({ chart: alterChart(chart, { on: { connectionClosed: {} } }) }),
+      lateRequests: { types: ['insert', 'update', 'delete'], events: [] },
+      connection: { repeatsRequests: resends },
+      requests: statementsFor(columns),
+      messageText: statementText,
+      changeTexts: rowChangeTexts,
+    },
+  );
 }
 
 type TableRole<Columns> = Role<
@@ -185,12 +194,10 @@ const chartFor = (nulls: Fields, initial: RowsById) =>
         const [found] = replied({ rows, initial }, matchingRows({ rows, initial }, [read.row]));
         return { type: 'row', row: read.row, fields: found?.fields ?? null, ...callIn(read) };
       }),
-      answerRows: reply(({ context: { rows } }, select: SelectRows) => ({
-        type: 'rows',
-        rows: replied({ rows, initial }, selectedRows({ rows, initial }, select)),
-        ...(select.orderBy === undefined && { unordered: true }),
-        ...callIn(select),
-      })),
+      answerRows: reply(({ context: { rows } }, select: SelectRows) => {
+        const found = selectedRows({ rows, initial }, select);
+        return withTies(selectAnswer(select, found.rows), found.ties);
+      }),
       answerChanged: reply((_, insert: Insertion) => ({
         type: 'changed',
         row: insert.row,
@@ -243,6 +250,26 @@ function changeAnswer(statement: RowChange, rows: SelectedRows['rows']): Reply<R
   return { type, ...call, row, count: 1, ...(isReturned && { fields: rows[0].fields }) };
 }
 
+function selectAnswer(select: SelectRows, rows: SelectedRows['rows']): SelectedRows {
+  return {
+    type: 'rows',
+    rows,
+    ...(select.orderBy === undefined && { unordered: true }),
+    ...callIn(select),
+  };
+}
+
+/** A table that sorts ties by id, for the links of earlier versions. */
+function withoutTies(chart: ReturnType<typeof chartFor>, initial: RowsById) {
+  return chart.provide({
+    actions: {
+      answerRows: reply(({ context: { rows } }, select: SelectRows) =>
+        selectAnswer(select, selectedRows({ rows, initial }, select).rows),
+      ),
+    },
+  });
+}
+
 function callIn({ call }: CallNumber): CallNumber {
   return call === undefined ? {} : { call };
 }
@@ -292,7 +319,7 @@ function statementsFor(columns: readonly string[] | undefined) {
   const select = record({
     call,
     where,
-    orderBy: optional(column),
+    orderBy: optional(shape.either(column, shape.list(column))),
     descending: flag,
     limit: optional(shape.whole(0)),
   });

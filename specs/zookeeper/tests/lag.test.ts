@@ -212,7 +212,7 @@ describe('A follower that lags', () => {
 
   it('is missing from traces with an earlier stamp', () => {
     const protocol = never(/data new/, { ann: writesAndTells, bob: ['told', read] });
-    const [old] = checkSync(withServerVersion(protocol, 'beforeStaleReads')).properties;
+    const [old] = checkSync(withServerVersion(protocol, 'beforeLag')).properties;
     const file = traceToJson(old!.trace!, { spec: protocol.id, property: old! });
     expect(file.serverRules).toBe(6);
     expect(earlierServerNotes(replayTrace(protocol, file).model)).toHaveLength(1);

@@ -5,7 +5,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { hasSessions } from '../../engine/system/sessions.ts';
 import { limitOf } from '../../protocol/faults.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import { hasEarlierRules, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { Role } from '../../protocol/role.ts';
 import { withChangedRoles } from '../../protocol/server-crashes.ts';
@@ -18,6 +18,7 @@ const versions: readonly ServerVersion[] = [
   'beforeRestarts',
   'beforeCrashes',
   'beforeLateRequests',
+  'beforeLag',
 ];
 
 const currentStamp = versions.length + 1;
@@ -73,10 +74,12 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
     const { server } = role;
     const own = { ...role, rules, revivesSessions: isAtMost('beforeCrashes') };
     if (server === undefined) return own;
+    const chart = server.chartBeforeLag?.(role.chart as never) ?? role.chart;
+    const withoutLag = { ...server, overtakes: undefined, withLag: undefined };
+    if (rules === 'beforeLag') return { ...own, chart, server: withoutLag };
     const { earlier = {}, connection } = server;
     const traits: ServerTraits = {
-      ...server,
-      overtakes: undefined,
+      ...withoutLag,
       connection: connection && { ...connection, repeatsRequests: true },
       // Messages and watches survived a crash of the server, and a request could see an overdue key.
       ...(isAtMost('beforeCrashes') && { connection: undefined, expiresOnRequest: undefined }),
@@ -89,7 +92,7 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
     };
     const changed = {
       ...own,
-      chart: server.earlierChart?.(role.chart as never) ?? role.chart,
+      chart: server.earlierChart?.(chart as never) ?? chart,
       ...(isAtMost('beforeCrashes') && earlier.beforeCrashes),
       ...earlier[rules],
       server: traits,
@@ -100,7 +103,9 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
 
 /** A warning if a model has earlier versions of servers, because a check may no longer find its runs. */
 export function earlierServerNotes({ processes }: Model): readonly string[] {
-  const earlier = processes.filter((one) => one.rules !== undefined && followsServerRules(one));
+  const earlier = processes.filter(
+    (one) => one.rules !== undefined && hasEarlierRules(one) && followsServerRules(one),
+  );
   if (earlier.length === 0) return [];
   const names = earlier.map(({ id }) => `"${id}"`);
   return [
