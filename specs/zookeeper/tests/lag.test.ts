@@ -1,4 +1,12 @@
-import { checkSync, defineProtocol, role, send, type Protocol } from '#faultline';
+import {
+  checkSync,
+  defaultFairness,
+  defineProtocol,
+  weak,
+  role,
+  send,
+  type Protocol,
+} from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, enqueueActions, setup, type AnyEventObject } from 'xstate';
 import {
@@ -153,7 +161,7 @@ describe('A read after a direct message', () => {
 });
 
 describe('A follower that lags', () => {
-  const reader = (chart: Parameters<typeof role>[0]) =>
+  const reader = (chart: Parameters<typeof role>[0], fairness = defaultFairness) =>
     defineProtocol({
       id: 'reader',
       roles: () => ({
@@ -163,7 +171,9 @@ describe('A follower that lags', () => {
       }),
       ...accurate,
       properties: ({ eventually, deadlockFree }) => ({
-        learns: eventually('bob reads the new value', (view) => view.process('bob').done),
+        learns: eventually('bob reads the new value', (view) => view.process('bob').done, {
+          fairness,
+        }),
         ends: deadlockFree('bob is not left waiting', { ends: (view) => view.process('bob').done }),
       }),
     });
@@ -188,6 +198,11 @@ describe('A follower that lags', () => {
 
   it('catches up with a client that polls', () => {
     expect(verdictOf(reader(reading(false, 'reading')))).toBe('holds');
+  });
+
+  it('catches up under a fairness that only names deliveries', () => {
+    expect(verdictOf(reader(reading(false, 'reading'), [weak('deliver')]))).toBe('holds');
+    expect(verdictOf(reader(reading(true, 'waiting'), [weak('deliver')]))).toBe('holds');
   });
 
   it('fires the watch of a stale read', () => {
@@ -215,7 +230,7 @@ describe('A follower that lags', () => {
     const [old] = checkSync(withServerVersion(protocol, 'beforeLag')).properties;
     const file = traceToJson(old!.trace!, { spec: protocol.id, property: old! });
     expect(file.serverRules).toBe(6);
-    expect(earlierServerNotes(replayTrace(protocol, file).model)).toHaveLength(1);
+    expect(earlierServerNotes(replayTrace(protocol, file).model)).toEqual([]);
   });
 });
 

@@ -5,6 +5,7 @@ import { didYouMean } from '../../protocol/nearest.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import {
   isFairKind,
+  weak,
   withFairRepairs,
   type ActionClass,
   type Fairness,
@@ -32,7 +33,8 @@ export interface ProcessFairness {
 }
 
 /**
- * Splits the fairness assumptions of a property by process, and adds that of a partition that must heal.
+ * Splits the fairness assumptions of a property by process, and adds those of a partition that must heal and of
+ * replicas that lag.
  *
  * @throws FaultlineError `FL303` for a process that the model doesn't have, or a message or event that no
  * chart receives.
@@ -43,7 +45,8 @@ export function fairnessByProcess(
 ): readonly ProcessFairness[] {
   const ids = model.processes.map(({ id }) => id);
   const repairs = model.faults.partition?.mustHeal === true ? (['heal'] as const) : [];
-  return withFairRepairs(fairness, repairs).flatMap(({ kind, of }): readonly ProcessFairness[] => {
+  const all = [...withFairRepairs(fairness, repairs), ...fairReplication(model, fairness)];
+  return all.flatMap(({ kind, of }): readonly ProcessFairness[] => {
     // Where time goes on, no clock allows endless pauses or crashes at one instant.
     if (of.kind === 'tick') return model.time.timeouts === 'timed' ? [{ kind: 'strong', of }] : [];
     if (of.kind === 'heal') return model.faults.partition === undefined ? [] : [{ kind, of }];
@@ -83,6 +86,15 @@ export function fairnessByProcess(
       }));
     });
   });
+}
+
+/** The replicas of a ready-made server eventually catch up. That step is an answer, which the user hasn't written. */
+function fairReplication(model: Model, fairness: readonly Fairness[]): readonly Fairness[] {
+  const isAssumed = fairness.some(({ of }) => of.kind === 'answer' && Object.keys(of).length === 1);
+  if (isAssumed || fairness.length === 0) return [];
+  return model.processes.flatMap(({ id, server }) =>
+    server?.withLag === undefined ? [] : weak({ kind: 'answer', process: id }),
+  );
 }
 
 function requireProcess(ids: readonly string[], process: string | undefined): void {
