@@ -19,11 +19,9 @@ export {
 } from '../engine/statechart/chart-outline.ts';
 export { publicStart } from '../engine/reference/public-step.ts';
 export { Reference } from '../engine/reference/reference.ts';
-export {
-  startedStep,
-  TimerNames,
-  type ReferenceState,
-} from '../engine/reference/reference-steps.ts';
+export { TimerNames } from '../engine/reference/reference-records.ts';
+export type { ReferenceState } from '../engine/reference/reference-state.ts';
+export { startedStep } from '../engine/reference/reference-steps.ts';
 export { labelOf, type Action, type EventData } from '../engine/system/action.ts';
 export { isLiveness } from '../protocol/property.ts';
 export type { Frame, Note, ShardLink } from '../searches/cluster/shard-log.ts';

@@ -2,7 +2,7 @@ import { createWriteStream, readFileSync, type WriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
 import { cannotWrite } from '../base/errors.ts';
 import type { Model } from '../protocol/model.ts';
-import type { ReferenceState } from '../engine/reference/reference-steps.ts';
+import type { ReferenceState } from '../engine/reference/reference-state.ts';
 import { Reference } from '../engine/reference/reference.ts';
 import type { StateRecord } from '../engine/system/state-record.ts';
 import { VisitedParts } from '../traces/logs/coverage-record.ts';

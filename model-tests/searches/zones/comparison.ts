@@ -1,6 +1,6 @@
 /** Compares the states of the plain search with the points of zones. It uses none of the operations on zones that it tests. */
 import { Successors } from '../../../src/engine/explore/transition-system.ts';
-import { referenceRecord, TimerNames } from '../../../src/engine/reference/reference-steps.ts';
+import { referenceRecord, TimerNames } from '../../../src/engine/reference/reference-records.ts';
 import { stateRecord, type StateRecord } from '../../../src/engine/system/state-record.ts';
 import { initialStates, slotKey, successorsOf } from '../../../src/engine/system/steps.ts';
 import type { System } from '../../../src/engine/system/system.ts';

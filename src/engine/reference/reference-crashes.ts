@@ -15,12 +15,10 @@ import {
   newMessage,
   queuedMessageOf,
   queueFor,
-  suspecting,
   type ActionOnMessage,
-  type ReferenceMessage,
-  type ReferenceProcess,
-  type ReferenceState,
-} from './reference-steps.ts';
+} from './reference-network.ts';
+import type { ReferenceMessage, ReferenceProcess, ReferenceState } from './reference-state.ts';
+import { suspecting } from './reference-timers.ts';
 
 /** The state after client libraries have reacted to the crash of a process. */
 export function withResends(

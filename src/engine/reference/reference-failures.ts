@@ -18,7 +18,7 @@ import {
   withRelay,
   type Sessions,
 } from '../system/sessions.ts';
-import type { Context, ReferenceProcess, ReferenceState } from './reference-steps.ts';
+import type { Context, ReferenceProcess, ReferenceState } from './reference-state.ts';
 
 /** The IDs of the timers of a process that are failures in a state: see the option `failures` of roles. */
 export function failingTimers(state: ReferenceState, process: ReferenceProcess): readonly string[] {

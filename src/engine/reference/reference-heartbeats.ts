@@ -12,7 +12,7 @@ import {
   type SessionChange,
 } from '../system/time/heartbeats.ts';
 import { awaitedFor, failingTimers, mayFail } from './reference-failures.ts';
-import type { ReferenceModel, ReferenceProcess, ReferenceState } from './reference-steps.ts';
+import type { ReferenceModel, ReferenceProcess, ReferenceState } from './reference-state.ts';
 
 /** Undefined unless the model is timed, and the running timer with this ID belongs to a session. */
 function heartbeatsFor(

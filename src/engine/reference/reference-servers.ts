@@ -11,7 +11,7 @@ import type {
   ReferenceModel,
   ReferenceProcess,
   ReferenceState,
-} from './reference-steps.ts';
+} from './reference-state.ts';
 
 /** Whether a message is `connectionClosed`. */
 export function isClosing(

@@ -6,13 +6,8 @@ import { mostOf, wrongClockTest } from '../../protocol/premises.ts';
 import type { ProcessView, View } from '../../protocol/view.ts';
 import { timerTest } from '../system/declared-names.ts';
 import { lacksTime } from '../system/chart-views.ts';
-import {
-  isCut,
-  nowOf,
-  type ReferenceProcess,
-  type ReferenceState,
-  type TimerNames,
-} from './reference-steps.ts';
+import type { TimerNames } from './reference-records.ts';
+import { isCut, nowOf, type ReferenceProcess, type ReferenceState } from './reference-state.ts';
 
 /** A state as properties see it. `onTime` and `onMessages` are called when a property reads a clock or the messages. */
 export function viewOfReference(

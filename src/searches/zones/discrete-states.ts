@@ -9,7 +9,7 @@ import {
   type ReferenceMessage,
   type ReferenceProcess,
   type ReferenceState,
-} from '../../engine/reference/reference-steps.ts';
+} from '../../engine/reference/reference-state.ts';
 import { IntList } from '../../engine/explore/int-list.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import type { ZoneVariable } from './cases.ts';

@@ -4,9 +4,10 @@
  */
 
 // oxlint-disable typescript/unbound-method -- The functions of a view use no `this`, and serve as keys here.
-import { TimerNames, type ReferenceState } from '../../engine/reference/reference-steps.ts';
+import { TimerNames } from '../../engine/reference/reference-records.ts';
+import type { ReferenceState } from '../../engine/reference/reference-state.ts';
 import { viewOfReference } from '../../engine/reference/reference-view.ts';
-import { stateWhileDown } from '../../engine/reference/reference.ts';
+import { stateWhileDown } from '../../engine/reference/reference-faults.ts';
 import { vocabularyOf } from '../../engine/statechart/chart.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
 import { withContext } from '../../engine/xstate.ts';

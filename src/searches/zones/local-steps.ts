@@ -3,7 +3,7 @@ import type {
   ReferenceModel,
   ReferenceProcess,
   SymbolRules,
-} from '../../engine/reference/reference-steps.ts';
+} from '../../engine/reference/reference-state.ts';
 import { mayFail } from '../../engine/reference/reference-failures.ts';
 import { withActorData } from '../../engine/statechart/actor-step.ts';
 import { greatestCommonDivisor } from '../../engine/statechart/chart.ts';

@@ -9,7 +9,7 @@ import {
   isCut,
   type ReferenceMessage,
   type ReferenceState,
-} from '../../engine/reference/reference-steps.ts';
+} from '../../engine/reference/reference-state.ts';
 import { needsMarks } from '../../engine/system/sessions.ts';
 import { Cases, type ZoneVariable } from './cases.ts';
 import type { SymbolicSteps } from './local-steps.ts';

@@ -1,4 +1,4 @@
-import type { Context } from '../../engine/reference/reference-steps.ts';
+import type { Context } from '../../engine/reference/reference-state.ts';
 import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
 import type { Instrumenter } from './code/instrumenter.ts';
 import type { Fields } from './counter-fields.ts';

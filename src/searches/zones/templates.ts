@@ -2,11 +2,8 @@
  * Turns local states and messages into templates: data with a variable in place of each time and each counter. Equal
  * templates are stored once.
  */
-import {
-  messageKey,
-  type Context,
-  type ReferenceMessage,
-} from '../../engine/reference/reference-steps.ts';
+import { messageKey } from '../../engine/reference/reference-network.ts';
+import type { Context, ReferenceMessage } from '../../engine/reference/reference-state.ts';
 import { withActorData } from '../../engine/statechart/actor-step.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
 import type { Model, MonitorDeclaration, ProcessDeclaration } from '../../protocol/model.ts';

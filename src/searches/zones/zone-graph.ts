@@ -4,12 +4,12 @@
  * definition. A step depends on few of a state's processes and messages, and is reused for all states that agree on
  * those.
  */
-import {
-  overBudgetKey,
-  type ReferenceMessage,
-  type ReferenceProcess,
-  type ReferenceState,
-} from '../../engine/reference/reference-steps.ts';
+import { overBudgetKey } from '../../engine/reference/reference-budgets.ts';
+import type {
+  ReferenceMessage,
+  ReferenceProcess,
+  ReferenceState,
+} from '../../engine/reference/reference-state.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import { roleOf, type Action } from '../../engine/system/action.ts';
 import { canFail } from '../../protocol/faults.ts';

@@ -3,12 +3,12 @@ import type { Model } from '../../protocol/model.ts';
 import { isObject } from '../../protocol/records.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { networkBetween } from '../../protocol/server.ts';
-import {
-  messageKey,
-  type Context,
-  type ReferenceMessage,
-  type ReferenceProcess,
-} from '../../engine/reference/reference-steps.ts';
+import { messageKey } from '../../engine/reference/reference-network.ts';
+import type {
+  Context,
+  ReferenceMessage,
+  ReferenceProcess,
+} from '../../engine/reference/reference-state.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import type { Explanation } from './explain-event.ts';
 

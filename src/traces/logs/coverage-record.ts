@@ -8,7 +8,8 @@ import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { partsOf } from '../../engine/statechart/parts.ts';
 import { publicStart } from '../../engine/reference/public-step.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
-import { startedStep, TimerNames } from '../../engine/reference/reference-steps.ts';
+import { TimerNames } from '../../engine/reference/reference-records.ts';
+import { startedStep } from '../../engine/reference/reference-steps.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { FollowedStep } from './explain-event.ts';
 

@@ -12,18 +12,14 @@ import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import { labelOf, type Action, type EventData } from '../../engine/system/action.ts';
 import { jsonKey } from '../../engine/system/steps.ts';
-import {
-  chartStep,
-  queueFor,
-  emitAll,
-  messageKey,
-  ordersFrom,
-  startedStep,
-  TimerNames,
-  type ReferenceMessage,
-  type ReferenceProcess,
-  type ReferenceState,
-} from '../../engine/reference/reference-steps.ts';
+import { queueFor, messageKey, ordersFrom } from '../../engine/reference/reference-network.ts';
+import { TimerNames } from '../../engine/reference/reference-records.ts';
+import type {
+  ReferenceMessage,
+  ReferenceProcess,
+  ReferenceState,
+} from '../../engine/reference/reference-state.ts';
+import { chartStep, emitAll, startedStep } from '../../engine/reference/reference-steps.ts';
 import { viewOfReference } from '../../engine/reference/reference-view.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import {

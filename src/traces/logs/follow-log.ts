@@ -1,7 +1,7 @@
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { Action, EventData } from '../../engine/system/action.ts';
-import { replaced, type ReferenceState } from '../../engine/reference/reference-steps.ts';
+import { replaced, type ReferenceState } from '../../engine/reference/reference-state.ts';
 import { withOpaqueTexts, type UncheckedFields } from './allowed-sends.ts';
 import {
   EventExplainer,

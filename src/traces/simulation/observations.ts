@@ -2,7 +2,7 @@ import { recorderChart } from '../../protocol/observer.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import { strictPolicy } from '../../protocol/policy.ts';
 import { Reference } from '../../engine/reference/reference.ts';
-import type { ReferenceState } from '../../engine/reference/reference-steps.ts';
+import type { ReferenceState } from '../../engine/reference/reference-state.ts';
 import { matchesType } from '../../engine/statechart/chart.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';

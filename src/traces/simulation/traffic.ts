@@ -4,7 +4,7 @@ import { unreachable } from '../../base/errors.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import type { ReferenceState } from '../../engine/reference/reference-steps.ts';
+import type { ReferenceState } from '../../engine/reference/reference-state.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import { networkBetween, shareQueue } from '../../protocol/server.ts';

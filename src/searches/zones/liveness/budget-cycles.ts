@@ -6,7 +6,7 @@ import type { Buchi } from '../../../engine/explore/liveness/buchi.ts';
 import { acceptingCycles } from '../../../engine/explore/liveness/fair-components.ts';
 import { strongComponents } from '../../../engine/explore/liveness/strong-components.ts';
 import { finish, type Pausable } from '../../../engine/explore/pausable.ts';
-import { workSpentIn } from '../../../engine/reference/reference-steps.ts';
+import { workSpentIn } from '../../../engine/reference/reference-budgets.ts';
 import type { DiscreteState } from '../discrete-states.ts';
 import type { ZoneGraph } from '../zone-graph.ts';
 import type { Vertex } from './components.ts';

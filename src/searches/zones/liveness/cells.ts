@@ -1,5 +1,5 @@
 /** Divides zones into cells, in which neither the predicates of a property nor the enabled fair actions change. */
-import { TimerNames } from '../../../engine/reference/reference-steps.ts';
+import { TimerNames } from '../../../engine/reference/reference-records.ts';
 import { actionType } from '../../../engine/system/action.ts';
 import { fairClassesOf, type ProcessFairness } from '../../../engine/verdict/fairness.ts';
 import type { LivenessTerms } from '../../../engine/verdict/property-kinds.ts';

@@ -4,7 +4,7 @@
  * again and again can never disable a step of the round, the round can repeat forever.
  */
 import type { Pausable } from '../../../engine/explore/pausable.ts';
-import { isDeliverable } from '../../../engine/reference/reference-steps.ts';
+import { isDeliverable } from '../../../engine/reference/reference-state.ts';
 import { actionType } from '../../../engine/system/action.ts';
 import { memoize } from '../../../base/maps.ts';
 import { Random } from '../../../base/random.ts';

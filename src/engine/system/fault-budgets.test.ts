@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CrashFault, Faults, Network } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
-import { FaultBudgets, type FaultUse } from './state-slots.ts';
+import { FaultBudgets, type FaultUse } from './fault-budgets.ts';
 
 const processes = ['one', 'two'].map((id) => ({ id, role: 'some' }));
 
