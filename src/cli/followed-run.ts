@@ -138,6 +138,6 @@ export class FollowedRun {
 
 /** A state without the messages that another one has, too. There can be thousands of them. */
 function withoutMessages(state: ReferenceState, other: ReferenceState): ReferenceState {
-  const known = new Set(other.letters);
-  return { ...state, letters: state.letters.filter((letter) => !known.has(letter)) };
+  const known = new Set(other.inFlight);
+  return { ...state, inFlight: state.inFlight.filter((queued) => !known.has(queued)) };
 }

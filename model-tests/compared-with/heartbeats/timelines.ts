@@ -95,13 +95,13 @@ export function fatesOf(protocol: Protocol, timeline: readonly Moment[]): readon
     return !kinds.includes('tick') && !isHeldUp(state);
   };
   /** A tick that would change nothing is no step, so a state without a tick may be one of those. */
-  const isHeldUp = ({ processes: [server, client], letters, partition }: ReferenceState) =>
+  const isHeldUp = ({ processes: [server, client], inFlight, partition }: ReferenceState) =>
     (!server!.paused && Object.values(server!.limits ?? {}).includes(0)) ||
     [server!, client!].some(
       ({ paused, ticks, declaration }) =>
         !paused && !declaration.failures && Object.values(ticks).some((left) => left <= 0),
     ) ||
-    letters.some(({ due, to }) => {
+    inFlight.some(({ due, to }) => {
       const { paused, wake } = to === 'server' ? server! : client!;
       return due === 0 && !paused && !wake && !partition;
     });

@@ -101,12 +101,12 @@ function placesOf(protocol: Protocol) {
   return { starts, all };
 }
 
-function isDue({ processes, letters }: ReferenceState, view: SketchView): boolean {
+function isDue({ processes, inFlight }: ReferenceState, view: SketchView): boolean {
   const awake = processes.filter(({ wake, paused }) => wake === undefined && !paused);
   const isAwake = (id: string) => awake.some(({ declaration }) => declaration.id === id);
   return (
     awake.some(({ ticks }) => Object.values(ticks).some((left) => left <= 0)) ||
-    letters.some(({ from, to, due }) => due <= 0 && isAwake(to) && view.reaches(from, to))
+    inFlight.some(({ from, to, due }) => due <= 0 && isAwake(to) && view.reaches(from, to))
   );
 }
 

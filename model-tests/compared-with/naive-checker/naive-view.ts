@@ -3,7 +3,7 @@ import type { SketchView } from './protocol-from-sketch.ts';
 
 /** The view that properties get of a state of the naive interpreter, built from XState's snapshots. */
 export function naiveView(state: ReferenceState): SketchView {
-  const { letters, used } = state;
+  const { inFlight, used } = state;
   const views = state.processes.map(({ declaration, state: { snapshot, timers }, ...process }) => {
     const alive = process.wake === undefined;
     return {
@@ -23,7 +23,7 @@ export function naiveView(state: ReferenceState): SketchView {
       context: snapshot.context as object,
     };
   });
-  const messages = letters.map(({ from, to, message }) => ({ ...message, from, to }));
+  const messages = inFlight.map(({ from, to, message }) => ({ ...message, from, to }));
   const timesOf = (fault: string) => {
     const each = Object.entries(used).filter(([name]) => name.startsWith(`${fault} at `));
     return used[fault] ?? each.reduce((sum, [, times]) => sum + times, 0);

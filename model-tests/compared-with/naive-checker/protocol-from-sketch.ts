@@ -109,7 +109,7 @@ function mostMessages(max: number): (view: SketchView) => boolean {
 
 /** The number of messages in the first initial state. A constraint must accept an initial state. */
 function messagesAtFirst(protocol: Protocol): number {
-  return new Reference(modelOf(protocol)).start(0).letters.length;
+  return new Reference(modelOf(protocol)).start(0).inFlight.length;
 }
 
 function chartOf(sketch: RoleSketch, at: number): AnyStateMachine {

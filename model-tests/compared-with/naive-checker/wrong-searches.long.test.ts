@@ -43,8 +43,8 @@ describe('The naive search', async () => {
 
   class BlindToOrder extends Reference {
     override key(state: ReferenceState) {
-      const letters = state.letters.toSorted((one, other) => (one.key < other.key ? -1 : 1));
-      return super.key({ ...state, letters });
+      const inFlight = state.inFlight.toSorted((one, other) => (one.key < other.key ? -1 : 1));
+      return super.key({ ...state, inFlight });
     }
   }
 

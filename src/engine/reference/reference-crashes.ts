@@ -62,7 +62,7 @@ function crashLossesOf(
     return losses.filter((loss) => loss === 'lost' || !isDown(from));
   }
   if (!isDown(from)) return [];
-  const isRestored = state.letters.some(
+  const isRestored = state.inFlight.some(
     (one) => one.from === to && one.to === from && one.message.type === restoreWatches,
   );
   return lostReplies(ofSender, messages, mayRestart && !isDown(to))
@@ -80,12 +80,12 @@ export function lostInCrash(
   if (queued === undefined || !crashLossesOf(model, state, queued).includes(action.inCrash!))
     return undefined;
   const { from, to, message } = queued;
-  const rest = { ...state, letters: state.letters.filter((other) => other !== queued) };
+  const rest = { ...state, inFlight: state.inFlight.filter((other) => other !== queued) };
   const isReply = serverTraits(model, from)?.connection !== undefined;
   if (action.inCrash === 'lost')
     return isReply ? suspecting(model, rest, to, from) : suspecting(model, rest, from, to);
   if (isReply) return withResent(model, rest, to, { ...requestOf(message)!, to: from });
-  return { ...rest, letters: [...rest.letters, newMessage(model, from, { ...message, to })] };
+  return { ...rest, inFlight: [...rest.inFlight, newMessage(model, from, { ...message, to })] };
 }
 
 /** The state with a request ahead of those that its client has sent later. */
@@ -98,6 +98,6 @@ function withResent(
   const resent = newMessage(model, client, request);
   const queue = queueFor(model, state, resent);
   const ahead = queue[resendIndex(queue.map(({ message }) => message)) - 1];
-  const at = ahead === undefined ? 0 : state.letters.indexOf(ahead) + 1;
-  return { ...state, letters: state.letters.toSpliced(at, 0, resent) };
+  const at = ahead === undefined ? 0 : state.inFlight.indexOf(ahead) + 1;
+  return { ...state, inFlight: state.inFlight.toSpliced(at, 0, resent) };
 }

@@ -111,9 +111,9 @@ export function partitioned(
     fault.messages !== 'dropped' ||
     !separates(partition, one.from, one.to) ||
     isClosing(model, one);
-  const parted = { ...state, partition, letters: state.letters.filter(isKept) };
-  const next = state.letters
-    .filter((letter) => !isKept(letter))
+  const parted = { ...state, partition, inFlight: state.inFlight.filter(isKept) };
+  const next = state.inFlight
+    .filter((queued) => !isKept(queued))
     .reduce(
       (before, { from, to }) => withLoss(model, before, from, to),
       withLossesAcross(model, parted, partition),

@@ -40,7 +40,7 @@ export function withMessageSent(
     // A connection only merges a message with the one directly ahead of it.
     const rivals = isConnection(model, { from, to })
       ? queueFor(model, state, { from, to, message }).slice(-1)
-      : state.letters;
+      : state.inFlight;
     const isSame = (queued: ReferenceMessage) =>
       queued.key === key ||
       symbols?.isSameData([queued.from, queued.to, queued.message], [from, to, message]);
@@ -53,7 +53,7 @@ export function withMessageSent(
     return isCut(state, to, from) ? noticed : suspecting(model, noticed, from, to);
   }
   if (isLost) return noticed;
-  return { ...state, letters: [...state.letters, newMessage(model, from, event)] };
+  return { ...state, inFlight: [...state.inFlight, newMessage(model, from, event)] };
 }
 
 /** A message that is newly in flight. */
@@ -98,20 +98,20 @@ export function networkFault(
   if (kind === 'reorder' && isConnection(model, queued)) return overtaken(model, state, queued);
   if (isSpared(model, kind, process)) return undefined;
   if (isClosing(model, queued)) return undefined;
-  const { letters } = state;
-  const rest = letters.filter((other) => other !== queued);
+  const { inFlight } = state;
+  const rest = inFlight.filter((other) => other !== queued);
   const used = spendBudget(model, state, kind, process);
   switch (kind) {
     case 'drop':
-      return used && withLoss(model, { ...used, letters: rest }, action.from, process);
+      return used && withLoss(model, { ...used, inFlight: rest }, action.from, process);
     case 'duplicate': {
-      const doubled = letters.flatMap((one) => (one === queued ? [one, { ...one }] : [one]));
-      return used && { ...used, letters: doubled };
+      const doubled = inFlight.flatMap((one) => (one === queued ? [one, { ...one }] : [one]));
+      return used && { ...used, inFlight: doubled };
     }
     case 'reorder': {
       const [head] = queueFor(model, state, queued);
       if (model.network.order !== 'fifo' || head === queued) return undefined;
-      return used && { ...used, letters: [queued, ...rest] };
+      return used && { ...used, inFlight: [queued, ...rest] };
     }
   }
 }
@@ -132,8 +132,8 @@ function overtaken(
     const { message, key } = newMessage(model, from, { ...messages[at]!, ...fields, to });
     return { ...queue[at]!, message, key };
   });
-  const others = state.letters.filter((one) => !queue.includes(one));
-  return after && { ...state, letters: [...others, ...after] };
+  const others = state.inFlight.filter((one) => !queue.includes(one));
+  return after && { ...state, inFlight: [...others, ...after] };
 }
 
 /** The messages in the queue to which a message belongs. Without queues, all from its sender to its receiver. */

@@ -27,8 +27,8 @@ export class StateKeys {
   }
 
   /** The key of a state. */
-  of({ processes, letters, used, partition, monitors, phases, time }: ReferenceState): string {
-    const inFlight = letters.map(({ from, to, message, key, due, isReceived }) => {
+  of({ processes, inFlight, used, partition, monitors, phases, time }: ReferenceState): string {
+    const numbered = inFlight.map(({ from, to, message, key, due, isReceived }) => {
       const queue = queueIndex(this.#model, { type: message.type, from, to });
       return {
         channel: queue === undefined ? -1 : this.#numberOf(`${from} ${to} ${queue}`),
@@ -38,7 +38,7 @@ export class StateKeys {
       };
     });
     // Sorting is stable, so the messages of a queue keep their order.
-    const sorted = inFlight.sort(
+    const sorted = numbered.sort(
       (left, right) =>
         left.channel - right.channel || (left.channel >= 0 ? 0 : left.number - right.number),
     );
@@ -109,7 +109,7 @@ export function referenceRecord(
   names: TimerNames,
   state: ReferenceState,
 ): StateRecord {
-  const { letters, partition } = state;
+  const { inFlight, partition } = state;
   return {
     ...(state.time !== undefined && { now: timeAfter(state.time, time) }),
     processes: state.processes.map((process) => {
@@ -136,8 +136,8 @@ export function referenceRecord(
         ...(ahead !== 0 && { ahead }),
       };
     }),
-    messages: letters.map(({ from, to, message }) => ({ ...message, from, to })),
-    ...(time.delayMax !== undefined && { due: letters.map(({ due }) => due) }),
+    messages: inFlight.map(({ from, to, message }) => ({ ...message, from, to })),
+    ...(time.delayMax !== undefined && { due: inFlight.map(({ due }) => due) }),
     ...(monitors.length > 0 && {
       monitors: monitors.map(({ id }, index) => {
         const { value, context } = valueOf(state.monitors[index] as LocalState);

@@ -23,7 +23,7 @@ export function isClosing(
 
 /** Whether a server that sends a message to a client would still send it on a closed connection. */
 export function isClosed(model: Model, state: ReferenceState, server: string, client: string) {
-  return state.letters.some(
+  return state.inFlight.some(
     (one) => one.from === client && one.to === server && isClosing(model, one),
   );
 }
@@ -42,11 +42,11 @@ export function withClosedConnections(
   const servers = serversOf(model, client);
   if (servers.length === 0) return state;
   const closings = servers.flatMap((server) => {
-    const last = state.letters.findLast(({ from, to }) => from === client && to === server);
+    const last = state.inFlight.findLast(({ from, to }) => from === client && to === server);
     return last && isClosing(model, last) ? [] : sent({ ...connectionClosed, to: server });
   });
-  const kept = state.letters.filter(({ from, to }) => to !== client || !servers.includes(from));
-  return { ...state, letters: [...kept, ...closings] };
+  const kept = state.inFlight.filter(({ from, to }) => to !== client || !servers.includes(from));
+  return { ...state, inFlight: [...kept, ...closings] };
 }
 
 /**
@@ -64,7 +64,7 @@ export function withMarkedMessages(
   if (servers.length === 0) return state;
   const isOld = ({ from, to, message }: ReferenceMessage) =>
     from === client && servers.some(({ id }) => id === to) && !isMarkedBy(message, from);
-  const letters = state.letters.map((one) => {
+  const inFlight = state.inFlight.map((one) => {
     if (!isOld(one)) return one;
     const { message, key } = sent({ ...one.message, ...markOf(client), to: one.to });
     return { ...one, message, key };
@@ -72,9 +72,9 @@ export function withMarkedMessages(
   // A set may hold the marked message already, and keeps the older one.
   const isFirst = ({ key }: ReferenceMessage, at: number) =>
     model.network.order !== 'set' ||
-    letters[at] === state.letters[at] ||
-    letters.findIndex((other) => other.key === key) === at;
-  return { ...state, letters: letters.filter(isFirst) };
+    inFlight[at] === state.inFlight[at] ||
+    inFlight.findIndex((other) => other.key === key) === at;
+  return { ...state, inFlight: inFlight.filter(isFirst) };
 }
 
 /** Whether requests have to wait until a key has expired: see `ServerTraits.expiresOnRequest`. */

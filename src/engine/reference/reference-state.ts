@@ -96,7 +96,7 @@ export interface ReferenceMessage {
 export interface ReferenceState {
   readonly processes: readonly ReferenceProcess[];
   /** The messages in flight, in the order of sending. */
-  readonly letters: readonly ReferenceMessage[];
+  readonly inFlight: readonly ReferenceMessage[];
   /** The number of faults so far for each limited budget, and likewise the steps for each budget for work. */
   readonly used: Readonly<Record<string, number>>;
   readonly partition: Partition | undefined;
@@ -146,11 +146,11 @@ export function replaced<Item>(items: readonly Item[], old: Item, made: Item): r
 
 /** The messages in flight from one process to another, in the order of sending. */
 export function channelOf(
-  { letters }: ReferenceState,
+  { inFlight }: ReferenceState,
   sender: string,
   receiver: string,
 ): readonly ReferenceMessage[] {
-  return letters.filter(({ from, to }) => from === sender && to === receiver);
+  return inFlight.filter(({ from, to }) => from === sender && to === receiver);
 }
 
 /** The process with this ID; undefined when it is down, paused or unknown. */

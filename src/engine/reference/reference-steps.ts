@@ -260,11 +260,11 @@ function received(
   if (kind === 'duplicate') return handled(used);
   if (delivery === 'keeps') {
     const isReceived = model.time.timeouts === 'accurate';
-    const kept = replaced(state.letters, queued, { ...queued, isReceived });
-    return handled({ ...state, letters: kept });
+    const kept = replaced(state.inFlight, queued, { ...queued, isReceived });
+    return handled({ ...state, inFlight: kept });
   }
-  const letters = state.letters.filter((other) => other !== queued);
-  return handled({ ...state, letters });
+  const inFlight = state.inFlight.filter((other) => other !== queued);
+  return handled({ ...state, inFlight });
 }
 
 function restarted(
@@ -304,7 +304,7 @@ function stepOf(
 function isStimulus({ declaration, state }: ReferenceProcess, event: EventData): boolean {
   // The nonces of a real process are random, so no model declares them.
   if (event.type === nonceType) return true;
-  // Nor does a model declare the values that real clients withMessageSent, so any stimulus in a log is accepted.
+  // Nor does a model declare the values that real clients send, so any stimulus in a log is accepted.
   if (declaration.logRules !== undefined) return true;
   if (declaration.stimuli.includes(event)) return true;
   const text = canonical(event, 'a stimulus');

@@ -45,7 +45,7 @@ function deadlinesIn(model: Model, state: ReferenceState): readonly number[] {
       unordered.includes(id) ? (process.limits?.[id] ?? []) : left,
     );
   });
-  const deliverable = state.letters.filter(
+  const deliverable = state.inFlight.filter(
     (one) => one.due < Infinity && isDeliverable(state, one),
   );
   return [...ofTimers, ...deliverable.map(({ due }) => due)];
@@ -77,7 +77,10 @@ export function afterTicks(
     {
       ...later,
       processes: processes as readonly ReferenceProcess[],
-      letters: state.letters.map((queued) => ({ ...queued, due: Math.max(0, queued.due - count) })),
+      inFlight: state.inFlight.map((queued) => ({
+        ...queued,
+        due: Math.max(0, queued.due - count),
+      })),
     },
   );
 }
@@ -95,7 +98,7 @@ function waitsForTime(model: Model, state: ReferenceState, process: ReferencePro
   if (Object.entries(ticks).some(isRunning) || isWatched === true) return true;
   if (awake(state, declaration.id) === undefined) return false;
   const mayWait = model.network.delivery === 'keeps' || model.network.ignored === 'deferred';
-  const messages = state.letters
+  const messages = state.inFlight
     .filter(
       ({ from, to }) =>
         mayWait &&

@@ -31,7 +31,7 @@ export function viewOfReference(
   // The messages are listed on demand: few properties read them, and there can be thousands.
   const messages = (type?: string) => {
     onMessages?.(type);
-    return state.letters.map(({ from, to, message }) => ({ ...message, from, to }));
+    return state.inFlight.map(({ from, to, message }) => ({ ...message, from, to }));
   };
   const named = <Item extends { readonly id: string }>(
     items: readonly Item[],

@@ -120,7 +120,7 @@ export class Reference {
           offsets: offsetsOf(index),
         };
       }),
-      letters: [],
+      inFlight: [],
       used: {},
       partition: undefined,
       monitors: this.#model.monitors.map(({ id, chart, input }) =>
@@ -211,7 +211,7 @@ export class Reference {
     return candidatesOf(this.#model, this.#names, {
       ...state,
       processes: state.processes.filter(({ declaration }) => declaration.id === process),
-      letters: state.letters.filter(({ to }) => to === process),
+      inFlight: state.inFlight.filter(({ to }) => to === process),
     });
   }
 
@@ -353,7 +353,7 @@ const processFaults: Readonly<
 };
 
 function candidatesOf(model: Model, names: TimerNames, state: ReferenceState): readonly Action[] {
-  const byNetwork = state.letters.flatMap((queued) => choicesOf(model, state, queued));
+  const byNetwork = state.inFlight.flatMap((queued) => choicesOf(model, state, queued));
   const byProcess = state.processes.flatMap((process): Action[] => {
     const { id } = process.declaration;
     const stimuli =

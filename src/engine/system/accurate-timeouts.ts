@@ -111,7 +111,8 @@ function waitEndsIf(
   const only = (words: string, holds: (value: number) => boolean, parts?: EffectParts): Effect =>
     stateSlots.effect(`only ${words}`, other, (value) => (holds(value) ? value : disabled), parts);
   const localAt = (value: number) => steps.table(other).local(stateSlots.pair(other, value).local);
-  const isDeaf = (value: number) => neverHeals && localAt(value).blockedSenders.includes(index);
+  const isUnreachable = (value: number) =>
+    neverHeals && localAt(value).blockedSenders.includes(index);
   const { suspectsPaused = false } = steps.table(index).declaration;
   const isStopped = (value: number) =>
     !localAt(value).alive || (suspectsPaused && localAt(value).paused);
@@ -127,7 +128,12 @@ function waitEndsIf(
     const isUp = only(`not ${stopped}`, (value) => !isStopped(value), onlyLocal);
     const lost = [isUp, ...isSilent, ...noneInFlight(stateSlots, index, other)];
     const held = someInFlight(stateSlots, index, other).map((isAsked) => {
-      return [isUp, only(`deaf to ${index}`, isDeaf, onlyLocal), ...isSilent, ...isAsked];
+      return [
+        isUp,
+        only(`unreachable from ${index}`, isUnreachable, onlyLocal),
+        ...isSilent,
+        ...isAsked,
+      ];
     });
     const movedOn =
       tags.length === 0 ? [] : [[only(`tagged ${tags.join()}`, hasMovedOn, onlyLocal), ...lost]];
@@ -139,9 +145,9 @@ function waitEndsIf(
   const cannotAnswer = (value: number): boolean => {
     if (isStopped(value)) return true;
     const isSuspect = mayBeLost || hasMovedOn(value);
-    if (!isSuspect && !isDeaf(value)) return false;
+    if (!isSuspect && !isUnreachable(value)) return false;
     const isAsked = isOnItsWay(steps, other, stateSlots.pair(other, value), index);
-    return isAsked ? isDeaf(value) : isSuspect;
+    return isAsked ? isUnreachable(value) : isSuspect;
   };
   const mayStay = network.delivery === 'keeps' || network.ignored === 'deferred';
   const parts = mayStay ? undefined : ({ kind: 'either', alternatives } as const);

@@ -201,7 +201,10 @@ describe('Channel', () => {
     const due = channel.tickLater(channel.push(0, messageTable.itemOf(4)));
     expect(channel.items(due).map((item) => messageTable.ticksLeft(item))).toEqual([0]);
     expect(channel.tickLater(due)).toBe(-1);
-    for (const waiting of [channel.cut(due, true, () => true), channel.deaf(due, true)]) {
+    for (const waiting of [
+      channel.cut(due, true, () => true),
+      channel.withReceiverStopped(due, true),
+    ]) {
       expect(channel.tickLater(waiting)).toBe(waiting);
     }
   });

@@ -343,7 +343,7 @@ interface Content {
   /** Whether a partition blocks the channel. Recorded only if that affects its items. */
   readonly cut: boolean;
   /** Whether its receiver is down or paused. Recorded only if that affects its items. */
-  readonly deaf: boolean;
+  readonly receiverStopped: boolean;
   /** Whether the channel belongs to a closed connection, and so loses every message: see `closingEffects`. */
   readonly closed: boolean;
 }
@@ -362,7 +362,7 @@ export class Channel {
   ) {
     this.#sizes = sizes;
     this.#messageTable = messageTable;
-    this.#intern({ items: [], cut: false, deaf: false, closed: false });
+    this.#intern({ items: [], cut: false, receiverStopped: false, closed: false });
   }
 
   /** The items in the queue, head first. */
@@ -414,8 +414,8 @@ export class Channel {
    * @param isKept - Whether an item stays in the channel. Otherwise it is dropped.
    */
   cut(value: number, cut: boolean, isKept: (item: number) => boolean): number {
-    const { items, deaf, closed } = this.#contents[value]!;
-    return this.#intern({ items: items.filter(isKept), cut, deaf, closed });
+    const { items, receiverStopped, closed } = this.#contents[value]!;
+    return this.#intern({ items: items.filter(isKept), cut, receiverStopped, closed });
   }
 
   /** The empty channel after its connection is closed (`true`), or a new one is open (`false`). */
@@ -424,15 +424,15 @@ export class Channel {
   }
 
   /** The channel after its receiver stops (`true`) or resumes (`false`) receiving. */
-  deaf(value: number, deaf: boolean): number {
-    return this.#intern({ ...this.#contents[value]!, deaf });
+  withReceiverStopped(value: number, receiverStopped: boolean): number {
+    return this.#intern({ ...this.#contents[value]!, receiverStopped });
   }
 
   /** The channel `count` ticks later, or -1 if an item is due earlier and can be delivered. */
   tickLater(value: number, count = 1): number {
-    const { items, cut, deaf } = this.#contents[value]!;
+    const { items, cut, receiverStopped } = this.#contents[value]!;
     const isDue = items.some((item) => (this.#messageTable.ticksLeft(item) ?? count) < count);
-    if (isDue && !cut && !deaf) return -1;
+    if (isDue && !cut && !receiverStopped) return -1;
     return this.holding(
       value,
       items.map((item) => this.#messageTable.tickLater(item, count)),
@@ -451,13 +451,13 @@ export class Channel {
 
   /** The channel with other items. */
   holding(value: number, items: readonly number[]): number {
-    const { cut, deaf, closed } = this.#contents[value]!;
-    return this.#intern({ items, cut, deaf, closed });
+    const { cut, receiverStopped, closed } = this.#contents[value]!;
+    return this.#intern({ items, cut, receiverStopped, closed });
   }
 
   #intern(content: Content): number {
-    const { items, cut, deaf, closed } = content;
-    let hash = 2 * Number(cut) + Number(deaf);
+    const { items, cut, receiverStopped, closed } = content;
+    let hash = 2 * Number(cut) + Number(receiverStopped);
     for (let at = 0; at < items.length; at += 1) hash = mixBits(hash + 4 * (items[at]! + 1)) >>> 2;
     for (let rank = 0; ; rank += 1) {
       const value = this.#values.get(hash, rank);
@@ -467,7 +467,8 @@ export class Channel {
         return this.#contents.push(content) - 1;
       }
       const known = this.#contents[value]!;
-      const isAlike = known.cut === cut && known.deaf === deaf && known.closed === closed;
+      const isAlike =
+        known.cut === cut && known.receiverStopped === receiverStopped && known.closed === closed;
       if (isAlike && areSameItems(known.items, items)) return value;
     }
   }

@@ -224,14 +224,14 @@ export class ProcessSteps {
     return this.#channelEffects(index, false);
   }
 
-  #channelEffects(index: number, deaf: boolean): readonly Effect[] {
+  #channelEffects(index: number, isStopped: boolean): readonly Effect[] {
     const { model, channels } = this.stateSlots;
     if (model.time.delayMax === undefined) return [];
     return channels
       .filter(({ to }) => to === index)
       .map(({ slot, channel }) =>
-        this.stateSlots.effect(`deaf ${deaf}`, slot, (value) =>
-          this.stateSlots.queueValue(slot, channel.deaf(value, deaf)),
+        this.stateSlots.effect(`receiver stopped ${isStopped}`, slot, (value) =>
+          this.stateSlots.queueValue(slot, channel.withReceiverStopped(value, isStopped)),
         ),
       );
   }

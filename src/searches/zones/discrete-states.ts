@@ -144,7 +144,7 @@ export function stateOfParts({ globalPart, processes, messages }: DiscreteParts)
   return {
     ...globalPart.data,
     processes: processes.map(({ data }) => data),
-    letters: messages.map(({ data }) => data),
+    inFlight: messages.map(({ data }) => data),
   };
 }
 

@@ -472,11 +472,11 @@ function requireKnown(isKnown: boolean): void {
  * the messages of one queue have a definite order, and other searches list the rest differently.
  */
 function withQueuesReversed(model: Model, state: ReferenceState): ReferenceState {
-  const queues = Map.groupBy(state.letters, (one) => {
+  const queues = Map.groupBy(state.inFlight, (one) => {
     const index = queueIndex(model, { ...one, type: one.message.type });
     return index === undefined ? one : `${one.from} ${one.to} ${index}`;
   });
-  return { ...state, letters: [...queues.values()].reverse().flat() };
+  return { ...state, inFlight: [...queues.values()].reverse().flat() };
 }
 
 /**
@@ -499,7 +499,7 @@ export function filledState(
       ...(one.shownTime && { shownTime: fill(one.shownTime) }),
     })),
     monitors: state.monitors.map(filled),
-    letters: fill(state.letters),
+    inFlight: fill(state.inFlight),
     ...(state.loggedNowMax !== undefined && { loggedNowMax: fill(state.loggedNowMax) }),
   };
 }

@@ -290,8 +290,8 @@ export class ZoneGraph {
         ? source!.parts.processes[at]!
         : discreteStates.process(after, after.processes[at]!),
     );
-    const messages = after.letters.map(
-      (letter) => old.find(({ data }) => data === letter) ?? discreteStates.message(letter),
+    const messages = after.inFlight.map(
+      (queued) => old.find(({ data }) => data === queued) ?? discreteStates.message(queued),
     );
     for (const { terms } of [globalPart, ...processes, ...messages]) this.#noteTerms(terms);
     const process = source?.state.processes.find(
@@ -470,7 +470,7 @@ export function stateAfterEffect(
     processes: state.processes.map((one, at) =>
       neighborhood.processes.includes(at) ? after.processes[at]! : one,
     ),
-    letters: [...state.letters.filter((one) => !neighborhood.sees(one)), ...after.letters],
+    inFlight: [...state.inFlight.filter((one) => !neighborhood.sees(one)), ...after.inFlight],
   };
 }
 

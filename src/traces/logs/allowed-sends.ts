@@ -105,7 +105,7 @@ export function withoutUnsent(
   const gone = unsent.filter(({ from, to, message }) => from === id && isMeant({ ...message, to }));
   return {
     ...explanation,
-    state: { ...state, letters: state.letters.filter((one) => !gone.includes(one)) },
+    state: { ...state, inFlight: state.inFlight.filter((one) => !gone.includes(one)) },
     owed: new Map([...owed, [id, left]]),
     unsent: unsent.filter((one) => !gone.includes(one)),
   };
@@ -168,8 +168,8 @@ function withInFlight(
   const sent: ReferenceMessage = { from, to, message, key, due: Infinity, isReceived: false };
   // The oldest messages are forgotten first, so a repeated one moves to the end.
   const isKept = networkBetween(model, sent).delivery === 'keeps';
-  const others = isKept ? state.letters.filter((one) => one.key !== key) : state.letters;
-  return { ...explanation, state: { ...state, letters: [...others, sent] } };
+  const others = isKept ? state.inFlight.filter((one) => one.key !== key) : state.inFlight;
+  return { ...explanation, state: { ...state, inFlight: [...others, sent] } };
 }
 
 function withReply(

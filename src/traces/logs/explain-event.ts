@@ -226,7 +226,7 @@ export class EventExplainer {
         { kind: 'answer', process: id, ...answer },
       ]),
       ...(isHidden('received')
-        ? state.letters
+        ? state.inFlight
             .filter((one) => !explanation.unsent.includes(one))
             .filter((one, index, all) => one.to === id && isFirst(one, index, all))
             .map((one) => this.#deliveryByKey(state, one) ?? [])
@@ -317,10 +317,10 @@ export class EventExplainer {
     step: LocalStep,
   ): ReferenceState | undefined {
     const { id } = process.declaration;
-    const old = this.first.state.letters.filter(({ from }) => from === id);
-    if (old.some((letter) => !state.letters.includes(letter))) return undefined;
-    const letters = state.letters.filter((letter) => !old.includes(letter));
-    return emitAll(this.model, { state: { ...state, letters }, process, step });
+    const old = this.first.state.inFlight.filter(({ from }) => from === id);
+    if (old.some((queued) => !state.inFlight.includes(queued))) return undefined;
+    const inFlight = state.inFlight.filter((queued) => !old.includes(queued));
+    return emitAll(this.model, { state: { ...state, inFlight }, process, step });
   }
 
   /** The explanations of an event with a fault that the simplest one does without. */
@@ -370,10 +370,10 @@ export class EventExplainer {
     const { state, unlogged } = next;
     const isKept = this.#networkFor(event.message, id).delivery === 'keeps';
     const delivered = this.#after(next, this.deliveryOf(state, event.message, id) ?? []) ?? next;
-    const letters = state.letters.filter((one) => isKept || one.to !== id);
-    if (!isKept) letters.push(...delivered.state.letters.filter((one) => one.to === id));
+    const inFlight = state.inFlight.filter((one) => isKept || one.to !== id);
+    if (!isKept) inFlight.push(...delivered.state.inFlight.filter((one) => one.to === id));
     return [
-      { ...next, state: { ...state, letters }, before: state, steps: [], unlogged: unlogged + 1 },
+      { ...next, state: { ...state, inFlight }, before: state, steps: [], unlogged: unlogged + 1 },
     ];
   }
 
@@ -601,7 +601,7 @@ export class EventExplainer {
     const { state } = explanation;
     const process = processIn(state, id);
     // A request that the chart ignores is not among the missing steps, but can have a reply.
-    const informed = (this.isHidden(id, 'received') ? state.letters : [])
+    const informed = (this.isHidden(id, 'received') ? state.inFlight : [])
       .filter(({ from, to }) => from === data.to && to === id)
       .map(({ from, message }) => ({ ...message, from }))
       .filter((request) => !this.#handles(state, process, request))
@@ -637,7 +637,7 @@ export class EventExplainer {
     if (this.model.processes.find(({ id }) => id === from)?.logRules === undefined)
       return undefined;
     const key = messageKey(String(from), to, message);
-    return state.letters.findLast((one) => one.key === key)?.message;
+    return state.inFlight.findLast((one) => one.key === key)?.message;
   }
 
   /** Whether an event receives a message that lacks a field, so that its meaning depends on when it was sent. */
@@ -663,7 +663,7 @@ export class EventExplainer {
     if (this.isHidden(sender, 'sent')) return false;
     if (this.#sentByRules(state, event.message, event.process) !== undefined) {
       const key = messageKey(sender, event.process, message);
-      return state.letters.every((one) => one.key !== key || unsent.includes(one));
+      return state.inFlight.every((one) => one.key !== key || unsent.includes(one));
     }
     return (owed.get(sender) ?? []).some((one) =>
       isSameEvent(one, { ...message, to: event.process }),
@@ -750,7 +750,7 @@ export class EventExplainer {
         const { id, logRules } = started.process.declaration;
         owed = new Map([...owed, [id, emissionsOf(started.step)]]);
         if (logRules !== undefined) {
-          const added = state.letters.slice(started.state.letters.length);
+          const added = state.inFlight.slice(started.state.inFlight.length);
           unsent = [...unsent.filter(({ from }) => from !== id), ...added];
           if (action.kind === 'restart') receipts = new Map([...receipts, [id, []]]);
           if (action.kind === 'deliver') {
@@ -785,7 +785,7 @@ export class EventExplainer {
     const { duplication, delivery } = networkBetween(this.model, { from: String(from), to });
     if (duplication === undefined && delivery !== 'keeps') return;
     const key = messageKey(String(from), to, message);
-    const left = state.letters.findLast((one) => one.key === key);
+    const left = state.inFlight.findLast((one) => one.key === key);
     if (left !== undefined) this.#repeatable.add(left);
   }
 
@@ -794,25 +794,25 @@ export class EventExplainer {
     const { loss, duplication, delivery } = this.model.network;
     const isReceiptLogged = !this.#unlogged.has('received');
     const mayRemain = (loss ?? duplication) !== undefined || delivery === 'keeps';
-    if ((!mayRemain && isReceiptLogged) || state.letters.length <= repeatedMax) return state;
+    if ((!mayRemain && isReceiptLogged) || state.inFlight.length <= repeatedMax) return state;
     const left = new Map<string, number>();
     const keys = new Set<string>();
-    const letters = state.letters.toReversed().filter((letter) => {
+    const inFlight = state.inFlight.toReversed().filter((queued) => {
       // A message that can arrive any number of times need not be in flight twice.
       const isKeptOnce =
-        duplication !== undefined || networkBetween(this.model, letter).delivery === 'keeps';
-      if (isKeptOnce && keys.size === keys.add(letter.key).size) return false;
-      const isRepeated = !isReceiptLogged || this.#repeatable.has(letter);
-      const group = `${letter.to} ${isRepeated}`;
+        duplication !== undefined || networkBetween(this.model, queued).delivery === 'keeps';
+      if (isKeptOnce && keys.size === keys.add(queued.key).size) return false;
+      const isRepeated = !isReceiptLogged || this.#repeatable.has(queued);
+      const group = `${queued.to} ${isRepeated}`;
       const count = (left.get(group) ?? 0) + 1;
       left.set(group, count);
       const isKept = count <= (isRepeated ? repeatedMax : inFlightMax);
-      if (!isKept) this.forgottenFor.add(letter.to);
+      if (!isKept) this.forgottenFor.add(queued.to);
       return isKept;
     });
-    return letters.length === state.letters.length
+    return inFlight.length === state.inFlight.length
       ? state
-      : { ...state, letters: letters.reverse() };
+      : { ...state, inFlight: inFlight.reverse() };
   }
 }
 

@@ -213,7 +213,7 @@ describe('A long log', () => {
       for (const event of [next, sent(count), ...(isLogged ? [received(count)] : [])]) {
         expect(follower.take(event)).toBeInstanceOf(Array);
       }
-      return follower.state.letters.length;
+      return follower.state.inFlight.length;
     });
     expect(Math.max(...sizes)).toBeLessThanOrEqual(101);
   });
@@ -257,7 +257,7 @@ describe('A log without the last steps before a crash', () => {
     for (const event of [...starts(1).slice(0, 2), ...again(1, 2), ...again(2, 3)]) {
       expect(follower.take(event)).toBeInstanceOf(Array);
     }
-    expect(follower.state.letters).toHaveLength(6);
+    expect(follower.state.inFlight).toHaveLength(6);
   });
 
   it('is explained if a stored step received a message that another log has later', () => {

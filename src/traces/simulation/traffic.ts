@@ -171,8 +171,8 @@ export function inFlightIfHeld(
   { taken }: TakenStep,
   { holding, state }: Replayed,
 ): readonly Envelope[] {
-  const { letters } = holding.apply(state, taken.action);
-  return letters.map(({ from, to, message }) => ({ ...message, from, to }));
+  const { inFlight } = holding.apply(state, taken.action);
+  return inFlight.map(({ from, to, message }) => ({ ...message, from, to }));
 }
 
 /** What happens to the message in flight that an action names. */

@@ -9,7 +9,7 @@ import type { StateSlots } from '../state-slots.ts';
 /** The comparison pauses after this many runs. */
 const runsPerSlice = 200;
 /** After this many trials with other forms in one or two places, all places only change together. */
-const mixesMax = 5_000;
+const partialTrialsMax = 5_000;
 
 type States = readonly Int32Array[];
 type Replace = NonNullable<ConstantsAs['replace']>;
@@ -37,7 +37,7 @@ export class ConstantTrials {
   /** The runs that have read objects, in a search that merges states. */
   readonly #runs = new Runs();
   /** The values with which these were compared, how many of the runs, and with how many mixes. */
-  #compared = { values: '', count: 0, mixes: 0 };
+  #compared = { values: '', count: 0, partialTrials: 0 };
 
   constructor(stateSlots: StateSlots, run: Run) {
     this.#stateSlots = stateSlots;
@@ -52,14 +52,14 @@ export class ConstantTrials {
   ): ConstantsAs | undefined {
     const shown = this.#shown;
     const read: number[] = [];
-    const exact = this.#course(states, { replace: (number) => (read.push(number), number) });
+    const exact = this.#runLog(states, { replace: (number) => (read.push(number), number) });
     const ambiguous = shown.ambiguousIn(read);
     const copying =
       (copied: readonly number[]): Replace =>
       (number) =>
         shown.copying(number, (one) => copied.includes(one));
     // The tests of single processes stand for other states, too. So all of the course has to agree.
-    if (ambiguous.length === 0 || exact === this.#course(states, { replace: copying(ambiguous) }))
+    if (ambiguous.length === 0 || exact === this.#runLog(states, { replace: copying(ambiguous) }))
       return undefined;
     tally?.giveUp();
     const unknown = this.#byData(ambiguous).flatMap((equal) => {
@@ -80,7 +80,7 @@ export class ConstantTrials {
 
   /** Whether the property runs in the same way with two ways to show the constants. */
   agree(states: States, one: ConstantsAs, other: ConstantsAs): boolean {
-    return this.#course(states, one) === this.#course(states, other);
+    return this.#runLog(states, one) === this.#runLog(states, other);
   }
 
   /** Keeps a run that has read objects for {@link slotsToSeparate}. */
@@ -99,7 +99,8 @@ export class ConstantTrials {
       return values.length === 0 ? [] : { key, slot, values };
     });
     const text = varying.map(({ values }) => values.join()).join(' ');
-    if (text !== this.#compared.values) this.#compared = { values: text, count: 0, mixes: 0 };
+    if (text !== this.#compared.values)
+      this.#compared = { values: text, count: 0, partialTrials: 0 };
     const constants = [
       ...new Set(
         varying.flatMap(({ values }) => values.flatMap((one) => this.#shown.constantsIn(one))),
@@ -151,9 +152,9 @@ export class ConstantTrials {
     const all = [...changes.values()];
     for (const [at, one] of all.entries()) {
       for (const other of all.slice(at)) {
-        if ((this.#compared.mixes += 1) > mixesMax) return;
-        const mix = new Map([one, other]);
-        yield (number, source) => mix.get(source) ?? number;
+        if ((this.#compared.partialTrials += 1) > partialTrialsMax) return;
+        const formsBySource = new Map([one, other]);
+        yield (number, source) => formsBySource.get(source) ?? number;
       }
     }
   }
@@ -180,12 +181,12 @@ export class ConstantTrials {
   ): boolean {
     const standIns = this.#shown.standInsFor(constants);
     return (
-      this.#course(states, { replace }, ask) !== this.#course(states, { replace, standIns }, ask)
+      this.#runLog(states, { replace }, ask) !== this.#runLog(states, { replace, standIns }, ask)
     );
   }
 
   /** The questions of a run, the results of its tests of processes, and its own result, as text. */
-  #course(states: States, constants: ConstantsAs, report?: Seen['ask']): string {
+  #runLog(states: States, constants: ConstantsAs, report?: Seen['ask']): string {
     let text = '';
     const ask: Seen['ask'] = (asked) => {
       text += `${asked.key}${asked.side} `;
