@@ -13,7 +13,9 @@ import { isAbandoned } from './sessions.ts';
 import { disabled, onlyLocal, type Effect, type EffectParts } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
 
-/** The process whose timer may fire, and its own part of the state. */
+/**
+ * The index of the process whose timer may fire, and the numbers of its local state and its inbox.
+ */
 interface Waiting {
   readonly index: number;
   readonly local: number;
@@ -21,15 +23,19 @@ interface Waiting {
 }
 
 /**
- * The conditions under which a running timer may fire: alternatives that exclude each other, each as effects that change
- * nothing and are disabled where it fails.
+ * The conditions under which a running timer may fire. The result lists mutually exclusive
+ * alternatives. Each is a list of effects that only test the state.
  *
- * With accurate timeouts, a timer that waits for processes fires only if none of them can answer any more, and no message
- * from any of them to the waiting process is on its way. A process can't answer any more if it is down, or if the waiting
- * process suspects it and no message from the waiting process to it is on its way: since the wait began, it has crashed, a
- * message between the two was lost, or a partition blocks its messages. A partition that only blocks messages to it counts
- * once it drops one, or holds one forever: until then, the process has all that it needs to answer. For a role
- * with `suspectsPaused`, a paused process counts as down. A process with one of the `silentTags` counts as suspected.
+ * With accurate timeouts, a timer fires only if none of the processes that it awaits can still
+ * answer, and no message from them is on its way to the waiting process. An awaited process can no
+ * longer answer if it is down, or if it is suspected and no message from the waiting process is on
+ * its way to it.
+ *
+ * A process is suspected if, since the timer started, it has crashed, a message between the two
+ * processes was lost, or a partition has blocked its messages. A partition that only blocks
+ * messages *to* the awaited process counts once it drops a message or holds one forever. For a role
+ * with `suspectsPaused`, a paused process counts as down. A process with one of the `silentTags`
+ * counts as suspected.
  */
 export function accurateTimeout(
   steps: ProcessSteps,
@@ -95,7 +101,10 @@ export function awaitedBy(
   });
 }
 
-/** The alternative conditions under which the wait for one process ends. */
+/**
+ * The alternative conditions under which an accurate timer may stop waiting for the process
+ * `other`.
+ */
 function waitEndsIf(
   steps: ProcessSteps,
   { index, local, inbox }: Waiting,
@@ -116,7 +125,7 @@ function waitEndsIf(
   const { suspectsPaused = false } = steps.table(index).declaration;
   const isStopped = (value: number) =>
     !localAt(value).alive || (suspectsPaused && localAt(value).paused);
-  // Effects with the same name are shared, so the name has to say which test this is.
+  // Effects are cached by name, so the two variants of this test need different names.
   const stopped = suspectsPaused ? 'down or paused' : 'down';
   const mayBeLost = isSuspected || isCutOff;
   const hasMovedOn = (value: number) =>
@@ -140,7 +149,8 @@ function waitEndsIf(
     return [down, ...(mayBeLost ? [lost] : movedOn), ...(mayBeHeld ? held : [])];
   };
   if (stateSlots.channelsBetween(index, other).length > 0) return alternatives();
-  // With inboxes, a single effect decides the same, and also knows which messages in flight are on their way.
+  // With inboxes instead of channels, one effect can test all of these conditions. It can also
+  // leave out messages that are in flight but will never be handled.
   if (isOnItsWay(steps, index, { local, inbox }, other)) return [];
   const cannotAnswer = (value: number): boolean => {
     if (isStopped(value)) return true;
@@ -156,11 +166,12 @@ function waitEndsIf(
 }
 
 /**
- * The ways in which a partition can begin, as far as accurate timers tell them apart: where it blocks one direction only, the
- * sender suspects the receiver if a message is dropped.
+ * The suspicions that arise when a partition begins. If the partition blocks only one direction and
+ * drops a message in flight, the sender's accurate timers suspect the receiver.
  *
  * @param partition - Counted from 1.
- * @returns Alternatives that exclude each other. Apply their effects before the messages are dropped.
+ * @returns Alternatives that exclude each other. Apply their effects before the messages are
+ * dropped.
  */
 export function suspicionsAtCut(
   stateSlots: StateSlots,
@@ -187,7 +198,11 @@ interface SendSuspicion {
   readonly condition: Effect;
 }
 
-/** The alternatives for a step of a process, one of which is enabled. Undefined if no partition makes a difference. */
+/**
+ * For each set of receivers that a one-way partition can cut off from a step's messages, the
+ * suspicion that results. Exactly one alternative is enabled in any state. Undefined if no
+ * partition affects the step.
+ */
 export function suspicionsAtSend(
   stateSlots: StateSlots,
   index: number,
@@ -231,7 +246,11 @@ function noneInFlight(stateSlots: StateSlots, from: number, to: number): readonl
   return slotsBetween(stateSlots, from, to).map((slot) => onlyIn(stateSlots, slot, from, false));
 }
 
-/** The opposite of {@link noneInFlight}, as alternatives that exclude each other: one for each slot that is the first with a message. */
+/**
+ * Effects that require a message in flight from one process to another. There is one alternative
+ * for each channel or inbox that can be the first to hold such a message, so the alternatives are
+ * mutually exclusive.
+ */
 function someInFlight(stateSlots: StateSlots, from: number, to: number): readonly Effect[][] {
   const slots = slotsBetween(stateSlots, from, to);
   return slots.map((first, at) =>
@@ -239,13 +258,19 @@ function someInFlight(stateSlots: StateSlots, from: number, to: number): readonl
   );
 }
 
-/** The slots that hold the messages from one process to another: their channels, or the receiver's slot. */
+/**
+ * The state slots that hold the messages from one process to another: their fifo channels, or else
+ * the receiver's slot, which contains its inbox.
+ */
 function slotsBetween(stateSlots: StateSlots, from: number, to: number): readonly number[] {
   const channels = stateSlots.channelsBetween(from, to);
   return channels.length === 0 ? [to] : channels.map(({ slot }) => slot);
 }
 
-/** An effect that changes nothing, and requires that a slot holds messages from a process, or that it holds none. */
+/**
+ * An effect that only tests the state: a slot must hold a message from the process `from` if `is`
+ * is true, and none otherwise.
+ */
 function onlyIn(stateSlots: StateSlots, slot: number, from: number, is: boolean): Effect {
   const { inboxes, messageTable } = stateSlots;
   // `connectionClosed` gets no answer, so no timer waits for it.
@@ -263,8 +288,8 @@ function onlyIn(stateSlots: StateSlots, slot: number, from: number, is: boolean)
 }
 
 /**
- * Whether a message from `sender` can still arrive at the process at `index`. One that was received already can't, nor
- * one that waits because the process has no transition for it.
+ * Whether a message from `sender` can still arrive at the process at `index`. Messages that were
+ * already received don't count, nor do deferred messages for which the receiver has no transition.
  */
 function isOnItsWay(
   steps: ProcessSteps,

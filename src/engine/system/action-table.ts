@@ -19,16 +19,19 @@ interface Started {
 /** Numbers actions, so that tables can store them as integers. Equal actions share a number. */
 export class ActionTable {
   readonly #actions: Action[] = [];
-  /** For each action number, the step that it starts. */
+  /** For each action number, the process and the trigger of the step that the action starts. */
   readonly #started: (Started | undefined)[] = [];
-  /** For each action number, the timeouts whose timers the step starts anew: see {@link restarting}. */
+  /**
+   * For each action number, the timeout actions of the timers that its step restarts: see
+   * {@link restarting}.
+   */
   readonly #restarted: (readonly number[])[] = [];
-  /** The numbers that {@link failing} has made, with or without restarts of timers. */
+  /** The numbers of the actions that count as `failures` of their role: see {@link failing}. */
   readonly #failures = new Set<number>();
   readonly #numbers = new Map<string, number>();
   readonly #messageTable: MessageTable;
   readonly #processes: readonly ProcessTable[];
-  /** For each process, the numbers of its steps. */
+  /** For each process, the action number of each trigger. */
   readonly #steps: Map<Trigger, number>[] = [];
 
   constructor(messageTable: MessageTable, processes: readonly ProcessTable[]) {
@@ -64,7 +67,10 @@ export class ActionTable {
     });
   }
 
-  /** The number of an action in which the crash of a server loses a message: see {@link message}. */
+  /**
+   * The number of the action that drops a message because a server has crashed. For `place`, see
+   * {@link message}.
+   */
   lostInCrash(message: number, place: number | undefined, inCrash: CrashLoss): number {
     const { event, from, to } = this.#messageTable.message(message);
     return this.#number(`${inCrash} ${message} ${place}`, () => ({
@@ -78,10 +84,10 @@ export class ActionTable {
   }
 
   /**
-   * The number of an action in which a message arrives with a list in another order.
+   * The number of a delivery in which the message's `anyOrder` list arrives in a different order.
    *
-   * @param action - The number of the action in which it arrives as it was sent.
-   * @param received - The number of the message in the other order.
+   * @param action - The number of the delivery with the original order.
+   * @param received - The number of the reordered message.
    */
   reordered(action: number, received: number): number {
     const { event, to, trigger } = this.#messageTable.message(received);
@@ -105,10 +111,10 @@ export class ActionTable {
   }
 
   /**
-   * The number of an action in a step that starts running timers anew, which interrupts the wait for them. The same
-   * action has another number in the steps that don't.
+   * A separate number for an action whose step restarts running timers. Fairness needs the
+   * distinction, because a restart interrupts the wait for a timer.
    *
-   * @param timeouts - The numbers of the timeouts of these timers.
+   * @param timeouts - The action numbers of the timeouts of the restarted timers.
    */
   restarting(action: number, timeouts: readonly number[]): number {
     if (timeouts.length === 0) return action;
@@ -124,8 +130,8 @@ export class ActionTable {
   }
 
   /**
-   * The number of a timeout or a stimulus where it is one of the `failures` of its role. The same action has another
-   * number in the states in which it isn't.
+   * A separate number for a timeout or a stimulus that counts as one of its role's `failures`. In
+   * states where it is an ordinary step, the action keeps its original number.
    */
   failing(action: number): number {
     const make = (): Action => this.action(action);
@@ -144,7 +150,7 @@ export class ActionTable {
     return this.isFailure(action) ? 'fault' : roleOf(this.action(action));
   }
 
-  /** The numbers of the timeouts whose timers a step with this action starts anew. */
+  /** The action numbers of the timeouts whose timers this action restarts. */
   restartedBy(action: number): readonly number[] {
     return this.#restarted[action] ?? [];
   }
@@ -178,7 +184,10 @@ export class ActionTable {
     });
   }
 
-  /** The number of a stretch of time. No move has it: see `stepFor`. */
+  /**
+   * The number of the action that lets `ms` milliseconds pass in one step. Searches never generate
+   * this action: see `stepFor`.
+   */
   stretch(ms: number): number {
     return this.#number(`stretch ${ms}`, () => ({ kind: 'tick', ms }));
   }

@@ -13,7 +13,7 @@ import { withTimeLabels, withTimeTexts, exactDurationText } from '../../protocol
 
 /** The type and fields of a message or an event. */
 export interface EventData {
-  /** The type. The other fields stand beside it. */
+  /** The name of the event or message, such as `vote`. Its data is in the other fields. */
   readonly type: string;
   readonly [field: string]: unknown;
 }
@@ -59,7 +59,7 @@ export type Action =
       readonly event: EventData;
     }
   | ({
-      /** A promise, an observable or a callback that the process has invoked does something. */
+      /** An invoked promise, observable or callback produces a result, an event or an error. */
       readonly kind: 'answer';
       /** The process that has invoked the actor. */
       readonly process: ProcessId;
@@ -97,7 +97,10 @@ export type Action =
   | {
       /** Time passes. */
       readonly kind: 'tick';
-      /** The time that passes, if the step is a stretch of time. Otherwise, one tick passes. */
+      /**
+       * The milliseconds that pass, if the step can cover several ticks. By default, one tick
+       * passes.
+       */
       readonly ms?: number;
       /**
        * The processes whose clocks drift during this tick: they move by two ticks (1) or by none (-1). Omitted if all
@@ -106,7 +109,7 @@ export type Action =
       readonly drift?: Readonly<Record<ProcessId, 1 | -1>>;
     };
 
-/** The milliseconds that pass if an action is a stretch of time without drift. Otherwise undefined. */
+/** The `ms` of a tick action in which no clock drifts. Undefined for all other actions. */
 export function stretchMs(action: Action): number | undefined {
   return action.kind === 'tick' && action.drift === undefined ? action.ms : undefined;
 }
@@ -131,8 +134,8 @@ export interface CutStep {
 }
 
 /**
- * Whether an author means a timer by this name. A delay that several states use names all their timers: `patience` is
- * also `patience in door.closed`. A name that ends with `*` means all timers that begin like it.
+ * Whether a name in a declaration refers to a timer. The name of a delay matches its timers in all
+ * states: `patience` matches `patience in door.closed`. A trailing `*` is a wildcard.
  */
 export function isTimerCalled(timer: string, name: string): boolean {
   if (name.endsWith('*')) return timer.startsWith(name.slice(0, -1));
@@ -155,7 +158,10 @@ export function actionShape(action: Action): string {
   return `${action.kind} ${process} ${from} ${eventShape(data)}`;
 }
 
-/** The texts and booleans among the fields of an event, without their digits. */
+/**
+ * The string and boolean fields of an event, joined and with all digits removed. For example,
+ * events with the ids `job1` and `job2` have the same shape.
+ */
 export function eventShape(event: object): string {
   return Object.values(event)
     .filter((value) => typeof value === 'string' || typeof value === 'boolean')
@@ -163,7 +169,6 @@ export function eventShape(event: object): string {
     .replace(/\d+/g, '');
 }
 
-/** The kind of an action. */
 export type ActionKind = Action['kind'];
 
 /**
@@ -174,8 +179,8 @@ export function labelOf(action: Action): string {
 }
 
 /**
- * Like {@link labelOf}, with the fields `from` and `to` of a stimulus, in which two choices may differ. Saved traces and
- * links contain the label without them.
+ * Like {@link labelOf}, but includes the fields `from` and `to` of a stimulus, which may be all
+ * that distinguishes two stimuli. Saved traces and links use the label without these fields.
  */
 export function fullLabelOf(action: Action): string {
   return writeLabel(action, stimulusLabel);
@@ -220,7 +225,10 @@ export function tickText(
   return `${duration} ${/^1 \w+$/.test(duration) ? 'passes' : 'pass'}`;
 }
 
-/** The milliseconds in the label of a stretch of time. Undefined for other labels. */
+/**
+ * Parses the label of a step that lets time pass: 450 for `450 ms pass`. Undefined for other
+ * labels.
+ */
 export function stretchMsIn(label: string): number | undefined {
   const [, ms] = /^([\d.]+) ms pass(?:es)?$/.exec(label) ?? [];
   return ms === undefined ? undefined : Number(ms);
@@ -250,7 +258,7 @@ function duringText(
   return ` during ${writeLabel(action, writeStimulus)}, ${sentText}${heardText(heard)}${written}`;
 }
 
-/** Identifies a crash in the middle of a given step. */
+/** A text key that distinguishes the points at which a crash can interrupt one step. */
 export function cutText({ sent, writes, heard }: Omit<CutStep, 'action'>): string {
   return `${sent.join()} ${writes} ${heard?.join()}`;
 }

@@ -15,22 +15,32 @@ import { amnesia } from './chart-steps.ts';
 import type { ProcessTable, TabledStep } from './process-table.ts';
 import type { Query, StateSlots } from './state-slots.ts';
 
-/** Runs a predicate, and reports each question that it asks. */
+/** Runs a predicate, and calls `ask` for each part of the state that the predicate reads. */
 type PredicateRun = (ask: (asked: Asked) => void) => boolean | number;
 
 /**
- * Passes each new call of the user's code to {@link AgeTests}: steps, restarts, stimuli, monitors and properties. The calls
- * that repeat them with other times never enter the tables.
+ * Verifies that aging is sound for the user's code. It passes each new step, restart, list of
+ * stimuli, monitor step and property evaluation to {@link AgeTests}, which repeats the call with
+ * other timestamps. The results of these repetitions never enter the search.
  */
 export class AgeProbes {
   readonly tests: AgeTests;
-  /** False once the search has its result. What explains that result is not verified. */
+  /**
+   * False once the search has its result. Calls that only serve to explain the result aren't
+   * verified.
+   */
   isOn = true;
   readonly #stateSlots: StateSlots;
-  /** The calls so far. Local states that differ only in their timers or faults have the same ones. */
+  /**
+   * Keys of the calls that have been verified. Local states that differ only in their timers or
+   * faults share a key.
+   */
   readonly #known = new Set<string>();
   readonly #triggers = new Map<Trigger, number>();
-  /** For each predicate, the questions that a probe has asked although the real call didn't. */
+  /**
+   * For each predicate, the parts of the state that it has read only when it was repeated with
+   * other timestamps.
+   */
   readonly #further = new Map<Query, Map<string, Asked>>();
 
   constructor(stateSlots: StateSlots) {
@@ -60,19 +70,21 @@ export class AgeProbes {
     const now = table.nowIn(from)!;
     if (!this.#triggers.has(trigger)) this.#triggers.set(trigger, this.#triggers.size);
     const number = table.locals.chartStateOf(local);
-    // With older times, a step may read a clock that it doesn't read now.
+    // A step that doesn't read the clock now may read it when the stored timestamps are older.
     const clock = (readsClock || this.#stateSlots.aging !== undefined) && now;
     if (!this.#isNew(declaration.id, number, this.#triggers.get(trigger), clock)) return;
     const { state } = from;
     if (table.stepper.isIdle(state, trigger)) return;
-    // A chosen stimulus may carry a part of the context, which only its number shows.
+    // An event from a `stimuli` function may contain a part of the context, and only numbering the
+    // whole state reveals that.
     const isSimple = state.actors === undefined && declaration.chooseStimuli === undefined;
     this.tests.verify({
       what: `the step of ${declaration.role} on ${triggerText(table, trigger)}`,
       input: [state.snapshot.value, dataOfState(state), trigger],
       owner: `${declaration.id} ${clock}`,
       now: readsClock ? now : undefined,
-      // A kept step lacks the context at each emission.
+      // A cached step doesn't have the context at each emission, which a crash in the middle of the
+      // step needs.
       result: this.#mayBeCut ? undefined : this.#resultOf(declaration, outcome.step),
       run: (stored, fresh) => {
         const given = Object.assign({}, retiming(fresh)(trigger), { now: fresh(now) });
@@ -84,7 +96,10 @@ export class AgeProbes {
     });
   }
 
-  /** Verifies what follows from a local state without a step: its restart, or what it offers and awaits. */
+  /**
+   * Verifies the user code that runs on a local state outside of any step: the restart of a crashed
+   * process, or the `stimuli` and `awaits` functions of a running process.
+   */
   localState(table: ProcessTable, local: number): void {
     const { declaration } = table;
     const { state, wake } = table.local(local);
@@ -146,13 +161,14 @@ export class AgeProbes {
   }
 
   /**
-   * Verifies a run of a property's predicate or of a constraint.
+   * Verifies one evaluation of a property's predicate or of a constraint.
    *
-   * With other times, a predicate may read more: `isOverdue && isOpen` reads `isOpen` only if the time is old. So the tests are
-   * repeated until their input includes everything that they read.
+   * With other timestamps, a predicate may read more: `isOverdue && isOpen` reads `isOpen` only if
+   * the timestamp is old. So the tests are repeated until their input includes everything that the
+   * predicate reads.
    *
-   * @returns The questions on which the tests depend. Their result stands only for states with the same answers. Empty if the
-   * predicate reads no time.
+   * @returns The reads on which the tests depend. The verification only covers states in which
+   * these reads give the same values. Empty if the predicate reads no timestamp.
    */
   property(query: Query, states: readonly Int32Array[], run: PredicateRun): readonly Asked[] {
     const { queries, tables, model } = this.#stateSlots;
@@ -164,7 +180,7 @@ export class AgeProbes {
     try {
       answer = run((asked) => read.set(nameOf(asked), asked));
     } catch (error) {
-      // The run that counts will report it.
+      // The search reports this error when it evaluates the predicate itself.
       if (error instanceof FaultlineError) return [];
       throw error;
     }
@@ -176,7 +192,8 @@ export class AgeProbes {
       for (const [name, asked] of further) read.set(name, asked);
       this.tests.verify({
         what: isConstraint ? 'the constraint' : `the property ${query.name}`,
-        // A new channel adds a question about messages.
+        // The slot count is part of the input, because each new channel is one more place to read
+        // messages from.
         input: [tables.slotCount, this.#answersTo(read, states)],
         owner: query.name,
         predicate: { index: queries.indexOf(query), readsFurther: count > 0, isConstraint },
@@ -187,7 +204,7 @@ export class AgeProbes {
     return [...read.values()];
   }
 
-  /** The data that some questions ask for, by their names. */
+  /** The values that a predicate's reads return in these states, each with the name of the read. */
   #answersTo(questions: ReadonlyMap<string, Asked>, states: readonly Int32Array[]): unknown {
     const { propertyValues, messageTable } = this.#stateSlots;
     const answers = [...questions].map(([name, { side, question }]) => {
@@ -213,7 +230,10 @@ export class AgeProbes {
     };
   }
 
-  /** All that a step does. */
+  /**
+   * The complete result of a step, for comparison: the transitions taken, the next state, the
+   * emissions and the timers.
+   */
   #resultOf({ durable }: Pick<ProcessDeclaration, 'durable'>, step: LocalStep): CallResult {
     const { next, emissions, visited, taken, timersBefore, timersStarted } = step;
     const emitted = emissions.map(({ event, context }) => [
@@ -243,7 +263,9 @@ function triggerText(
     : `an answer of ${trigger.answer.actor}`;
 }
 
-/** All data of a chart's state. */
+/**
+ * The data in a chart's state that can contain timestamps: its context, its timers and its actors.
+ */
 export function dataOfState({ snapshot, timers, actors: tree }: LocalState): unknown {
   const running = (tree?.timers ?? timers).map(({ event, delay }) => [event, delay]);
   if (tree === undefined) return [snapshot.context, running];
@@ -256,7 +278,7 @@ export function dataOfState({ snapshot, timers, actors: tree }: LocalState): unk
   return [actors, running];
 }
 
-/** A chart's state with other times. */
+/** A copy of a chart's state in which `retime` has changed every timestamp. */
 export function retimedState(
   declaration: ProcessDeclaration | MonitorDeclaration,
   state: LocalState,
@@ -266,7 +288,8 @@ export function retimedState(
   const data = dataOfState(state);
   if (change(data) === data) return state;
   const image = withData(declaration.chart, state, change, declaration);
-  // Its objects are those of the state, or new ones.
+  // The copy only contains objects of the original state and new objects, so it can be rebuilt if
+  // the original can.
   image.isRebuildable = state.isRebuildable;
   return image;
 }

@@ -9,7 +9,7 @@ import { cappedTimes, withSums } from './time/ages.ts';
 import { Interner } from './slot-tables.ts';
 import type { StateSlots } from './state-slots.ts';
 
-/** How a state gets to its normal form. */
+/** The shift of clocks and timestamps that turns a state into its normal form. */
 interface Rebasing {
   readonly number: number;
   /** The ticks by which all clocks go back. */
@@ -17,13 +17,15 @@ interface Rebasing {
   readonly retime: Retime;
 }
 
-/** A test of steps, and the first state with a step in which it has found something. */
+/** A check of steps, and the source state of the first step that it has matched. */
 interface StepCheck {
   readonly finds: StepTest;
   source?: Int32Array;
 }
 
-/** The parts of a system that its model's `clocks` ask for. */
+/**
+ * Creates the objects that age timestamps and that verify aging, if the model's `clocks` need them.
+ */
 export function agingOf(stateSlots: StateSlots): Pick<StateSlots, 'probes' | 'aging'> {
   const { ages, onBetweenTicks } = stateSlots.model.clocks ?? {};
   return {
@@ -33,44 +35,59 @@ export function agingOf(stateSlots: StateSlots): Pick<StateSlots, 'probes' | 'ag
 }
 
 /**
- * Lets the clocks of a system stand still while its stored times age. The tables take each step in real time. Then the new
- * state gets its normal form: the clocks go back to the start, all times move with them, and open gaps are capped. `AgeProbes`
- * verifies that no step or property can tell a state from its normal form.
+ * Keeps the state space finite although charts store timestamps: the clocks stand still, and the
+ * timestamps get older instead. Each step is computed in real time, and the new state is then
+ * normalized. The clocks go back to the start, all timestamps move with them, and long gaps between
+ * timestamps are capped. `AgeProbes` verifies that no step or property can distinguish a state from
+ * its normal form.
  *
- * Cost: two table reads for each slot of each successor. Each new image of a local state or a message is computed once.
+ * Cost: two table reads for each slot of each successor. The normal form of each local state and
+ * message is computed once for each shift.
  *
- * Source: the regions of Alur & Dill, "A theory of timed automata", TCS 126(2), 1994, §4.2, with constants that are learned.
+ * Source: the regions of Alur & Dill, "A theory of timed automata", TCS 126(2), 1994, §4.2, with
+ * constants that are learned.
  */
 export class Aging {
-  /** The number of images that were computed: of the data of charts and messages, and of anything. */
+  /**
+   * How many normalized values have been computed: `data` counts chart states and messages, and
+   * `all` counts values of every kind.
+   */
   readonly imageCounts = { data: 0, all: 0 };
-  /** While it is set, it gets each step in real time, before the new state gets its normal form. */
+  /** If set, called with each successor state before that state is normalized. */
   onStep: ((action: number, after: Int32Array) => void) | undefined;
-  /** Whether a message with a time in it has been in flight. */
+  /** Whether a message that contains a timestamp has been in flight. */
   hasStampedMessages = false;
   readonly #stateSlots: StateSlots;
   readonly #ages: Ages;
-  /** Numbers the sets of times. The empty one is 0. */
+  /** Numbers the sets of timestamps. The empty set is 0. */
   readonly #sets = new Interner<string, readonly number[]>();
   readonly #unions = new PairMap();
-  /** For each slot and value, the set of its times. */
+  /** For each slot and value, the number of the set of timestamps that the value contains. */
   readonly #setsOfValues: number[][] = [];
-  /** The same for each process and local state. */
+  /**
+   * For each process and local state, the number of the set of timestamps that the state contains.
+   */
   readonly #setsOfLocals: number[][] = [];
   readonly #setsOfMessages: number[] = [];
-  /** For each value of the first slot, the ticks of true time that its clock has. */
+  /** For each value of the first process's slot, the true time on its clock, in ticks. */
   readonly #ticks: number[] = [];
-  /** By the ticks of true time, and by the set of all times. Null for a state in its normal form. */
+  /**
+   * The shift that normalizes a state, indexed by the true time in ticks and then by the state's
+   * set of timestamps. Null if the state is already normalized.
+   */
   readonly #rebasings: (Rebasing | null)[][] = [];
   #rebasingCount = 0;
-  /** The image of a set of times under a rebasing. */
+  /** For a set of timestamps and a shift, the shifted set. */
   readonly #setImages = new PairMap();
-  /** Times keep their order, so the image of anything follows from the image of its set. These have it by both numbers. */
+  /**
+   * Caches of shifted values, keyed by the original value and its shifted set of timestamps. That
+   * key is enough, because a shift preserves the order of timestamps.
+   */
   readonly #valueImages: PairMap[] = [];
   readonly #localImages: PairMap[] = [];
   readonly #chartImages: PairMap[] = [];
   readonly #messageImages = new PairMap();
-  /** Numbers the messages without their times. */
+  /** Numbers the messages, ignoring their timestamps. */
   readonly #unstamped = new Map<string, number>();
   readonly #stepChecks: StepCheck[] = [];
 
@@ -95,7 +112,10 @@ export class Aging {
     );
   }
 
-  /** Lets a check see each step as it is in real time, where a tick changes the clocks and no stored time. It finds the state before the step. */
+  /**
+   * Wraps a check of steps, so that it sees each step before normalization, when a tick changes the
+   * clocks and no stored timestamp. The returned check matches the source state of the step.
+   */
   inRealTime(check: Check): Check {
     if (check.kind !== 'step') return check;
     const own: StepCheck = { finds: check.finds };
@@ -165,12 +185,12 @@ export class Aging {
     return slots;
   }
 
-  /** Whether a message has a time in it, so that it changes while it is in flight. */
+  /** Whether a message contains a timestamp, which aging changes while the message is in flight. */
   isStamped(message: number): boolean {
     return this.#setOfMessage(message) !== 0;
   }
 
-  /** A sorted list with one number for each item. Messages that differ only in their times have the same number. */
+  /** Numbers the given messages in flight, ignoring their timestamps, and sorts the numbers. */
   withoutStamps(items: readonly number[]): readonly number[] {
     const { messageTable } = this.#stateSlots;
     const numberOf = (item: number) => {
@@ -182,7 +202,7 @@ export class Aging {
     return items.map(numberOf).sort((one, other) => one - other);
   }
 
-  /** The different times in a state, the oldest first. */
+  /** The distinct timestamps in a state, oldest first. */
   timesIn(slots: Int32Array): readonly number[] {
     return this.#sets.valueOf(this.#setOfState(slots));
   }
@@ -311,7 +331,7 @@ export class Aging {
       table.local(local);
     const image = table.numberOf({
       alive,
-      // While a process is down, only what it recovers counts.
+      // For a crashed process, only the durable context needs to be shifted.
       state: alive
         ? this.#chartImage(process, table.locals.chartStateOf(local), set, rebasing)
         : table.local(local).state,
@@ -326,7 +346,8 @@ export class Aging {
       suspects,
       silence,
     });
-    // The normal form stands for all longer gaps, and may occur in no successor.
+    // Register the normalized local state, too. It represents all longer gaps, and may never occur
+    // as a successor.
     this.#setOfLocal(process, image);
     return this.#keep(images, local, times, image);
   }
@@ -354,7 +375,7 @@ export class Aging {
       const sent = { ...retiming(rebasing.retime)(event), to: messageTable.envelope(message).to };
       image = this.#keep(this.#messageImages, message, times, messageTable.number(from, sent));
     }
-    // Both are due at the same time.
+    // The shifted message keeps the due time of the original.
     return item - messageTable.itemOf(message) + messageTable.itemOf(image);
   }
 

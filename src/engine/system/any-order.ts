@@ -2,16 +2,19 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import type { EventData } from './action.ts';
 
-/** The maximum number of situations that first steps in any order may lead through. */
+/**
+ * The maximum number of intermediate states while trying all orders of the processes' first steps.
+ */
 const situationsMax = 2 ** 17;
 
 /**
- * The different results of some changes in any order. The first one is for the given order.
+ * The distinct results of applying some changes in every order. The first result is for the given
+ * order.
  *
  * @param textOf - Identifies a state.
- * @throws FaultlineError `FL109` for too many situations.
+ * @throws FaultlineError `FL109` for too many intermediate states.
  *
- * Cost: one change for each different situation, at most as many as there are subsets of the changes.
+ * Cost: one change for each distinct pair of a state and the changes that remain.
  */
 export function resultsInAnyOrder<State>(
   start: State,
@@ -48,10 +51,11 @@ function tooManyOrders(count: number): FaultlineError {
 }
 
 /**
- * Every way to choose one item from each list. The first one has the first item of each list.
+ * The Cartesian product of some lists. The first combination has the first item of each list.
  *
- * @param othersMax - How many items other than the first ones may be chosen.
- * @throws FaultlineError `FL109` for too many ways.
+ * @param othersMax - The maximum number of lists from which a combination takes another item than
+ * the first.
+ * @throws FaultlineError `FL109` for too many combinations.
  */
 export function choicesFrom<Item>(
   lists: readonly (readonly [Item, ...Item[]])[],

@@ -16,46 +16,68 @@ import {
 } from '../statechart/local-state.ts';
 import type { ChartRun } from '../statechart/chart.ts';
 
-/** The first states stay objects. A small process has no others, and meets each of them many times. */
+/**
+ * The first states of a chart are kept as objects, up to this number. A small chart has no more
+ * states, and the search visits each of them many times.
+ */
 const keptMax = 2 ** 12;
-/** The number of other states that are cached. Many more would outlive the young generation of the heap. */
+/**
+ * The size of the cache for states that were rebuilt as objects. In a much larger cache, the
+ * objects would outlive the young generation of the heap.
+ */
 const recentCount = 16;
-/** About what the objects of a state take. */
+/** The approximate memory for the objects of one state. */
 const objectBytes = 600;
 
-/** What the second integer of a pair in the lookup table says about the first. */
+/**
+ * Tags for the lookup table of states. They say whether the number that is looked up is a form (the
+ * exact representation of a state) or a key (its data alone).
+ */
 const isForm = 0;
 const isKey = 1;
 
-/** A snapshot without its context. */
+/** The active states and the status of a snapshot, without its context. */
 export type ChartPlaces = Pick<LocalState['snapshot'], 'value' | 'status' | 'matches' | 'hasTag'>;
 
 /**
- * The states that a search has found for one chart. Each form has an *index*, counted from 0. The *number* of a state is the
- * index of the first form that it is merged with.
+ * The states that a search has found for one chart. A *form* is the exact representation of a
+ * state, including details such as the order of keys. Forms with equal data can be merged. Each
+ * form has an *index*, counted from 0, and the *number* of a state is the index of its first form.
  *
- * Only the form of a state is stored, and its objects are made again when a step needs them.
+ * Only forms are stored. The objects of a state are rebuilt when a step needs them.
  *
- * Cost: 32 to 56 bytes for each form, besides its new values in the `ValueTable`. A state with actors keeps its objects.
+ * Cost: 32 to 56 bytes for each form, besides its new values in the `ValueTable`. A state with
+ * actors keeps its objects.
  */
 export class ChartStates {
   readonly values: ValueTable;
-  /** Whether any state runs a timer that is due when it starts. */
+  /** Whether any state has a timer with a delay of 0. */
   hasInstantTimer = false;
   readonly #isMerged: boolean;
   readonly #forms = new IntList();
   readonly #numbers = new IntList();
-  /** The index of each form, and the number for each key that isn't a form itself. */
+  /**
+   * Maps each form (exact representation of a state) to its index. It also maps a key (the state's
+   * data alone) to the state's number, unless that key is itself a stored form.
+   */
   readonly #indices = new PairMap();
-  /** By number, the indices of the states that have several forms. */
+  /**
+   * For each state that was found in several representations, the indices of these representations.
+   */
   readonly #merged = new Map<number, number[]>();
   readonly #first: LocalState[] = [];
-  /** The later states that can't be rebuilt. */
+  /**
+   * The states beyond `keptMax` that must stay objects, because they can't be rebuilt from their
+   * numbers.
+   */
   readonly #kept = new Map<number, LocalState>();
   readonly #recent = new Array<LocalState | undefined>(recentCount).fill(undefined);
-  /** A snapshot for each value of `placesInForm`. */
+  /**
+   * One snapshot for each combination of active states, as a template for rebuilding states. The
+   * key is the result of `placesInForm`.
+   */
   readonly #examples = new Map<number, LocalState['snapshot']>();
-  /** A step asks for the index of its result several times. */
+  /** Caches the last lookup, because a step looks up its next state several times. */
   #lastForm = 0;
   #lastIndex = 0;
 
@@ -65,7 +87,7 @@ export class ChartStates {
     this.#isMerged = isMerged;
   }
 
-  /** The number of forms. */
+  /** The number of stored states. Each representation of a merged state counts separately. */
   get count(): number {
     return this.#forms.length;
   }
@@ -76,12 +98,12 @@ export class ChartStates {
     return lists + objectBytes * (this.#first.length + this.#kept.size);
   }
 
-  /** Whether all data was found in a single form, so that nothing was merged. */
+  /** Whether each state was found in only one representation, so that nothing was merged. */
   get areSingle(): boolean {
     return this.#merged.size === 0;
   }
 
-  /** The index of a state's form, or -1 if it is new. */
+  /** The index of a state in exactly this representation, or -1 if it is new. */
   find({ form }: LocalState): number {
     if (form === this.#lastForm) return this.#lastIndex;
     const index = this.#indices.get(form, isForm);
@@ -90,18 +112,24 @@ export class ChartStates {
     return (this.#lastIndex = index);
   }
 
-  /** The index of a state's form, which is added if it is new. */
+  /** The index of a state in exactly this representation. Adds the state if it is new. */
   indexOf(state: LocalState): number {
     const index = this.find(state);
     return index >= 0 ? index : this.#add(state);
   }
 
-  /** The number of the state at an index. */
+  /**
+   * The number of the state at an index. Merged representations have different indices but the same
+   * number.
+   */
   numberAt(index: number): number {
     return this.#numbers.at(index);
   }
 
-  /** The indices of all forms of a state. The list grows when more are found. Undefined while it has one form. */
+  /**
+   * The indices of all representations of a merged state. The list grows when more are found.
+   * Undefined while the state has only one.
+   */
   formsOf(number: number): readonly number[] | undefined {
     return this.#merged.get(number);
   }
@@ -122,7 +150,10 @@ export class ChartStates {
     return this.values.tuples.canonicalOf(this.#forms.at(index));
   }
 
-  /** The snapshot at an index, for those who don't read its context. States with the same places often have the same object. */
+  /**
+   * The active states of the state at an index, without rebuilding its context. States with the
+   * same active states often share the returned object.
+   */
   placesAt(index: number): ChartPlaces {
     const kept = this.#keptAt(index);
     if (kept !== undefined && !kept.isRebuildable) return kept.snapshot;
@@ -137,19 +168,24 @@ export class ChartStates {
     return tuples.isRecord(context) && !tuples.has(context, Trait.opaque) ? context : undefined;
   }
 
-  /** Whether the state at an index is known to contain no constant. */
+  /**
+   * Whether the state at an index is known to contain no constant, that is, no object that also
+   * exists outside the states.
+   */
   isFreeOfConstants(index: number): boolean {
     return (
       this.#keptAt(index)?.actors === undefined && !this.values.hasConstants(this.#forms.at(index))
     );
   }
 
-  /** For each state with several forms, their indices. */
+  /** For each state that was found in several representations, their indices. */
   get merged(): Iterable<readonly number[]> {
     return this.#merged.values();
   }
 
-  /** Whether the forms that are merged differ in nothing but the order of keys in records. */
+  /**
+   * Whether the representations of each merged state differ only in the order of keys in records.
+   */
   differInKeyOrder(run: ChartRun): boolean {
     const sortedFormAt = (index: number): number | undefined => {
       const { snapshot, timers, actors } = this.stateAt(index);
@@ -169,7 +205,7 @@ export class ChartStates {
     return true;
   }
 
-  /** The state at an index, if it stays an object. */
+  /** The state at an index if it is kept as an object. Undefined if it has to be rebuilt. */
   #keptAt(index: number): LocalState | undefined {
     if (index < keptMax) return this.#first[index];
     return this.#kept.size === 0 ? undefined : this.#kept.get(index);
@@ -193,7 +229,10 @@ export class ChartStates {
     return (this.#lastIndex = index);
   }
 
-  /** The number for a new form at an index. */
+  /**
+   * The state number for a new representation: the number of an earlier state with equal data, or
+   * else `index`.
+   */
   #numberFor({ key, form }: LocalState, index: number): number {
     const plain = key === form ? absent : this.#indices.get(key, isForm);
     if (plain !== absent) return this.numberAt(plain);
@@ -205,7 +244,10 @@ export class ChartStates {
   }
 }
 
-/** A copy in which all records have sorted keys. It has the same constants, and the same objects occur twice. */
+/**
+ * A deep copy in which all records have sorted keys. Constants aren't copied, and an object that
+ * occurs twice is copied once.
+ */
 function withSortedKeys(value: unknown, copies: Map<object, unknown>): unknown {
   if (!isObject(value) || isConstant(value)) return value;
   return copies.getOrInsertComputed(value, (): unknown => {

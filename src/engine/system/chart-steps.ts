@@ -40,7 +40,10 @@ export interface StepError {
 
 /** Computes the starts and steps of one process's chart, and stores the steps in its `StepTable`. */
 export class ChartSteps {
-  /** The parts of the chart that its known steps pass, by the kind of action. Answers count as deliveries. */
+  /**
+   * The states and transitions that the computed steps have visited, by kind of action. Answers of
+   * invoked actors count as deliveries.
+   */
   readonly passed = {
     deliver: new Set<LocalStep['visited']>(),
     timeout: new Set<LocalStep['visited']>(),
@@ -57,11 +60,11 @@ export class ChartSteps {
   readonly #locals: ProcessStates;
   readonly #clockReads: ClockReads;
   /**
-   * For each state of the chart, the triggers whose step reads the clock, each with the fewest ticks that the clock has shown
-   * to it. Their steps are known by triggers with a time.
+   * For each chart state, the triggers whose step reads the clock, each with the earliest clock
+   * time at which it was taken, in ticks. These steps are cached separately for each time.
    */
   readonly #readsClock = new Map<number, Map<Trigger, number>>();
-  /** For each input, the step of its start, unless that reads the clock. */
+  /** For each input, the cached initial step. Steps that read the clock aren't cached. */
   readonly #startSteps: Start[] = [];
 
   constructor(parts: ProcessParts) {
@@ -75,7 +78,10 @@ export class ChartSteps {
     this.#clockReads = parts.clockReads;
   }
 
-  /** The step of the chart, which is computed if it is new: once, or once for each time if it reads the clock. */
+  /**
+   * The chart's step from a local state on a trigger. It is computed once, or once for each clock
+   * time if it reads the clock.
+   */
   stepOn(local: number, trigger: Trigger): LocalStep {
     const state = this.chartStateOf(local);
     let reading = this.#readsClock.size === 0 ? undefined : this.#readsClock.get(state);
@@ -102,7 +108,10 @@ export class ChartSteps {
     return this.#tabled(state, this.#clockReads.at(trigger, shown));
   }
 
-  /** A step at any time. The results aren't kept, as the search may never get to that time. */
+  /**
+   * Returns a function that computes a step at any clock time. Its results aren't cached, because
+   * the search may never reach that time.
+   */
   stepsOverTime(state: LocalState | undefined, trigger: Trigger): StepAt {
     const { time } = this.#model;
     return (ticks) => this.#stepper.once(state, { ...trigger, now: timeAfter(ticks, time) });
@@ -119,7 +128,8 @@ export class ChartSteps {
 
   #kindOf(trigger: Trigger): keyof ChartSteps['passed'] {
     if (trigger.kind !== 'event') return trigger.kind === 'timer' ? 'timeout' : 'deliver';
-    // The image of a stimulus under symmetry may not have been offered yet.
+    // An event without a sender is a stimulus even if the table lacks it: symmetry can produce a
+    // permuted stimulus before the role has offered it.
     const { from } = trigger.event as EventData;
     return from === undefined || this.#stimuli.indexOf(trigger) !== undefined
       ? 'stimulus'
@@ -142,7 +152,10 @@ export class ChartSteps {
     return state >= 0 ? state : this.#steps.numberAfter(this.#locals.at(local).wake!.step);
   }
 
-  /** Computes a step. If the policy accepts its error, one that throws is not enabled. */
+  /**
+   * Computes a step. If the step throws and the process's policy tolerates errors, the error is
+   * recorded and the step counts as not enabled.
+   */
   attempt(state: LocalState, trigger: Trigger, step: TakeStep = this.#stepper.step): LocalStep {
     try {
       return step(state, trigger);
@@ -154,7 +167,7 @@ export class ChartSteps {
     }
   }
 
-  /** The start with the input at an index, when the clock is this one. */
+  /** The initial step for the input at index `choice`, with the given clock. */
   started(choice: number, clock: Clock): Start {
     const known = this.#startSteps[choice];
     if (known !== undefined) return known;
@@ -216,7 +229,9 @@ export class ChartSteps {
   }
 }
 
-/** The trigger of a restart. The input depends on what is durable. */
+/**
+ * The trigger of a restart. It has no `input`, because the input depends on the durable context.
+ */
 export const restart: Trigger = { kind: 'start' };
 
 /** The trigger of a restart that has lost its durable context: the process starts anew. */

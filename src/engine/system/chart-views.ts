@@ -1,6 +1,7 @@
 /**
- * The processes and monitors as a property sees them. Each read is recorded as a question, so that a search can reuse
- * the property's result for all states with the same answers.
+ * The views of processes and monitors that a property gets. Each read is recorded as a *question*
+ * about the state, so that a search can reuse the property's result for all states with the same
+ * answers.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { canFail } from '../../protocol/faults.ts';
@@ -42,7 +43,10 @@ export function processView(seen: Seen, slot: number): ProcessView {
   return listingGetters(new ViewOfProcess(seen, slot, contextView(seen, slot)));
 }
 
-/** Like {@link processView}, but with a given context, for a view that serves many calls of a property. */
+/**
+ * Like {@link processView}, but with a given context. The view is slower to create and faster to
+ * read, so it suits reuse across many calls of a property.
+ */
 export function lastingProcessView(seen: Seen, slot: number, context: Context): ProcessView {
   return withOwnGetters(new ViewOfProcess(seen, slot, context));
 }
@@ -90,7 +94,10 @@ class ViewOfProcess implements ProcessView {
   }
 }
 
-/** Reports a question about a process, and answers it for the current state. */
+/**
+ * Records that a property reads something about a process, and returns the value for the current
+ * state.
+ */
 function aboutProcess<Value>(
   { seen, slot, table }: ProcessSource,
   name: string,
@@ -167,7 +174,10 @@ export function timeIn(
   });
 }
 
-/** Whether the clock of a process differs from the true time. If no code reads a clock, only a step of drift can make it so. */
+/**
+ * Whether the clock of a process differs from the true time. Always false if the model has no
+ * clocks or the process can't drift.
+ */
 export function isClockWrong(seen: Seen, slot: number): boolean {
   const { model, processes } = seen.stateSlots;
   if (!hasClocks(model) || !canFail(model, 'drift', model.processes[slot]!)) return false;
@@ -222,7 +232,7 @@ export function monitorView(seen: Seen, monitor: MonitorTable, slot: number): Mo
   };
 }
 
-/** A context that reports each key that is read, and refuses changes. */
+/** A proxy for a context that records each key that a property reads, and refuses writes. */
 export function contextView(seen: Seen, slot: number): Context {
   return new Proxy({}, new ContextReader(seen, slot));
 }
@@ -279,7 +289,10 @@ function refuseChange(_: object, key: string | symbol): never {
   throw new TypeError(`Cannot change the read only property '${String(key)}' of a context`);
 }
 
-/** The question for a key of a context. Its answer is usually a part of the state's form, and needs no objects. */
+/**
+ * Describes a property's read of one context key. The value can usually be taken from the numbered
+ * state, without rebuilding its objects.
+ */
 export function contextQuestion(
   { stateSlots }: Seen,
   slot: number,
@@ -293,7 +306,10 @@ export function contextQuestion(
     const keyNumber = tuples.simple(key);
     const fromObjects = ({ snapshot }: LocalState) =>
       propertyValues.markedNumberOf(snapshot.context as Context, key);
-    /** By the index of a state, the number of the answer with the module's constants marked. 0 until it is computed. */
+    /**
+     * For each state index, the number of the value that is read, with constants marked so that
+     * they keep their identity. 0 until it is computed.
+     */
     const marked = new IntList();
     const numberAt = (index: number) => {
       const number = stateSlots.contextOf(table, index);
@@ -326,14 +342,14 @@ export function contextQuestion(
 }
 
 /**
- * The name of the question for a key. Names are cached, because joining two texts and hashing the result would take
- * longer than the rest of a read.
+ * The name under which the read of a context key is recorded. Names are cached, because joining two
+ * strings and hashing the result would take longer than the rest of the read.
  */
 function contextName(key: string | undefined): string {
   if (key === undefined) return 'context';
   let name = contextNames.get(key);
   if (name === undefined) {
-    // Keys can be data, and then their number is unbounded.
+    // The cache is bounded, because a chart can use data as keys and so have any number of them.
     if (contextNames.size === namesMax) contextNames.clear();
     contextNames.set(key, (name = `context ${key}`));
   }

@@ -1,6 +1,7 @@
 /**
- * What the restart of a client does to its connections with ready-made servers: see `connectionClosed`. An effect sees
- * only one slot, so the channels for replies record that `connectionClosed` is in flight.
+ * What the restart of a client does to its connections with ready-made servers: see
+ * `connectionClosed`. An effect can read only one slot of the state, so the reply channels record
+ * themselves that `connectionClosed` is in flight.
  */
 import { markOf, overtaking } from '../../protocol/late-requests.ts';
 import {
@@ -15,7 +16,10 @@ import { needsMarks } from './sessions.ts';
 import { disabled, type Effect, type Move } from './slot-tables.ts';
 import type { ChannelSlot, StateSlots } from './state-slots.ts';
 
-/** The effects of a restart. The client's requests stay in flight, and the replies to them are lost. */
+/**
+ * The effects of a client's restart on its connections. Its requests stay in flight, and the
+ * replies to them are lost.
+ */
 export function closingEffects(stateSlots: StateSlots, client: number): readonly Effect[] {
   const { model, messageTable } = stateSlots;
   return serversOf(model, model.processes[client]!.id).flatMap((to) => {
@@ -35,7 +39,10 @@ export function closingEffects(stateSlots: StateSlots, client: number): readonly
   });
 }
 
-/** The effects of a restart on the client's messages to roles that have sessions but no connections: see `needsMarks`. */
+/**
+ * The effects that mark a restarted client's messages in flight as sent before the restart. Only
+ * receivers that have sessions but no connections need these marks: see `needsMarks`.
+ */
 export function markingEffects(stateSlots: StateSlots, client: number): readonly Effect[] {
   const { model, messageTable, inboxes } = stateSlots;
   const marked = (item: number) => {
@@ -44,7 +51,8 @@ export function markingEffects(stateSlots: StateSlots, client: number): readonly
     const { from, ...sent } = messageTable.envelope(message);
     return messageTable.itemLike(item, messageTable.number(client, { ...sent, ...markOf(from) }));
   };
-  // A set may hold the marked message already. It keeps the older one, which is due first.
+  // A `set` network may already hold the marked message. Sorting makes it keep the older copy,
+  // which is due first.
   const inBag = (bag: number) =>
     inboxes
       .items(bag)
@@ -67,7 +75,10 @@ export function markingEffects(stateSlots: StateSlots, client: number): readonly
   });
 }
 
-/** The moves in which a request of a restarted client overtakes those of its earlier lives: see `late-requests.ts`. */
+/**
+ * The moves in which a request of a restarted client overtakes requests that the client sent before
+ * its restart: see `late-requests.ts`.
+ */
 export function overtakingMoves(
   { stateSlots, actions }: ProcessSteps,
   { slot, from, to, channel }: ChannelSlot,
@@ -93,7 +104,10 @@ export function overtakingMoves(
   });
 }
 
-/** The effects after `connectionClosed` has left its channel, as two alternatives: it was the last one, or it wasn't. */
+/**
+ * The effects after `connectionClosed` has left a request channel, as two alternatives. If the
+ * channel holds no other `connectionClosed`, the reply channels reopen. Otherwise they stay closed.
+ */
 export function reopeningEffects(
   stateSlots: StateSlots,
   requests: ChannelSlot,
@@ -108,7 +122,11 @@ export function reopeningEffects(
   return [[onlyIf(false), ...onReplies(stateSlots, requests, false)], [onlyIf(true)]];
 }
 
-/** The variants of a server's move, one of which is enabled. A client's accurate timers notice a message that a closed connection loses. */
+/**
+ * Splits a server's moves by whether each client's connection is closed. A closed connection loses
+ * the reply, so the client's accurate timers then suspect the server. Exactly one variant is
+ * enabled.
+ */
 export function withLostReplies(
   stateSlots: StateSlots,
   server: number,
@@ -134,7 +152,7 @@ export function withLostReplies(
   }, moves);
 }
 
-/** Whether an item of a channel is `connectionClosed`. */
+/** Whether a message in a channel is `connectionClosed`. */
 export function isClosingItem({ model, messageTable }: StateSlots, item: number): boolean {
   return closesConnection(model, messageTable.envelope(messageTable.messageOf(item)));
 }

@@ -13,7 +13,10 @@ import type { ProcessSteps } from './process-steps.ts';
 import { disabled, onlyLocal, type Effect, type Move } from './slot-tables.ts';
 import type { ChannelSlot, StateSlots } from './state-slots.ts';
 
-/** The effects of a crash in a local state: client libraries restore their watches, and repeat a request that waits. */
+/**
+ * The effects of a server's crash on the client libraries: they restore their watches, and resend
+ * the requests that were waiting at the server.
+ */
 export function resendingEffects(
   stateSlots: StateSlots,
   server: number,
@@ -73,7 +76,10 @@ export function crashLossMoves(
   );
 }
 
-/** The effect that puts a request ahead of those that a client has sent later. */
+/**
+ * The effect that inserts a resent request into a client's channel, ahead of the requests that the
+ * client has sent since.
+ */
 function resending(
   stateSlots: StateSlots,
   client: number,
@@ -91,7 +97,10 @@ function resending(
   });
 }
 
-/** The test that a process is up, or that it is down. */
+/**
+ * An effect that only tests the state: the process must be up if `isUp` is true, and down
+ * otherwise.
+ */
 function onlyIfUp(stateSlots: StateSlots, index: number, isUp: boolean): Effect {
   const table = stateSlots.processes[index]!;
   const test = (value: number) =>
@@ -99,7 +108,10 @@ function onlyIfUp(stateSlots: StateSlots, index: number, isUp: boolean): Effect 
   return stateSlots.effect(`only up ${isUp}`, index, test, onlyLocal);
 }
 
-/** The test that a client's library won't restore its watches. */
+/**
+ * An effect that only tests the state: no `restoreWatches` request may be in flight from the client
+ * to the server.
+ */
 function onlyUnrestored(stateSlots: StateSlots, client: number, server: number): Effect {
   const { slot, channel } = stateSlots.channelFrom(client, server, 0);
   return stateSlots.effect('only unrestored', slot, (value) =>

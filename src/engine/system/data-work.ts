@@ -3,9 +3,15 @@ import { isObject } from '../../protocol/records.ts';
 import { membersOf } from '../../protocol/values/object-kinds.ts';
 import type { System } from './system.ts';
 
-/** The usual costs of a step and of a property include data with this many values. */
+/**
+ * The standard cost estimates for a step and for a property already cover states with this many
+ * values.
+ */
 const usualSize = 40;
-/** The microseconds for each further value: in a step, which copies and numbers it, and in a property, which gets a copy. */
+/**
+ * The extra microseconds for each value beyond `usualSize`. A step copies and numbers the value,
+ * and a property gets a copy of it.
+ */
 const workOfValue = { step: 0.5, property: 0.6 };
 
 /**
@@ -15,7 +21,7 @@ const workOfValue = { step: 0.5, property: 0.6 };
  * which steps other searches have computed, and a result must not depend on that.
  */
 export class DataWork {
-  /** The work so far, in about microseconds. */
+  /** The work so far, in units of about one microsecond. */
   work = 0;
   readonly #system: System;
   #steps = 0;
@@ -26,9 +32,10 @@ export class DataWork {
   }
 
   /**
-   * Charges for the steps and the calls of properties since the last time.
+   * Adds the work of the steps and property evaluations since the last call.
    *
-   * @param size - The number of values in their states. By default, that of the newest local states.
+   * @param size - The number of values in their states. Default: the size of the newest local
+   * states.
    */
   charge(size = newestSize(this.#system)): void {
     const { localSteps: steps, stateSlots } = this.#system;

@@ -8,43 +8,64 @@ const isTrue = -1;
 const isFalse = -2;
 
 const isUnknown = absent;
-/** The number n is encoded as the result `firstNumber - n`. */
+/** A leaf of the decision tree stores the numeric result n as `firstNumber - n`. */
 const firstNumber = -3;
 
 /**
- * Answers numbered from here on are stored in a {@link PairMap}, as are all answers of nodes from
- * `nodesMax` on.
+ * The decision tree stores an edge in an array if its answer is below `answersMax` and its node is
+ * below `nodesMax`. All other edges are in a {@link PairMap}.
  */
 const answersMax = 1_000;
 const nodesMax = 4_000;
 
-/** A tree learns this many paths. Then it learns one in `learnEvery`, unless it finds `hitsMin` results for each new path. */
+/**
+ * A decision tree learns its first `learnFirst` paths. After that, it learns only one new path in
+ * `learnEvery`, unless it gets `hitsMin` cache hits for each new path.
+ */
 const learnFirst = 2 ** 12;
 const learnEvery = 128;
 const hitsMin = 8;
 
-/** A question about the value of one slot. */
+/**
+ * Something that a predicate reads from one slot of the state, such as a key of a process's
+ * context.
+ */
 export interface SlotQuestion {
   readonly slot: number;
-  /** The answer for a value of the slot. It is a number in `PropertyValues`, or a text for messages. */
+  /**
+   * The answer for a value of the slot: the number of the data in `PropertyValues`, or a string
+   * that lists messages.
+   */
   readonly answerFor: (value: number) => string | number;
-  /** The parts of the values that decide the answer. Default: the whole values. */
+  /**
+   * Maps each slot value to the part that decides the answer, such as the local state of a process
+   * without its inbox. Default: the whole value decides.
+   */
   readonly parts?: ValueParts | undefined;
-  /** The data that it asks for. Undefined for other questions, such as those about the states of a chart. */
+  /**
+   * The data that the predicate reads. Undefined for other reads, such as those of a chart's active
+   * states.
+   */
   readonly subject?: QuestionSubject | undefined;
-  /** The numbers of its data in the merged states whose forms have different constants there. */
+  /**
+   * The numbers of the values that this read returns in merged states whose representations hold
+   * different constants in that place.
+   */
   readonly varyingForms?: (() => readonly number[]) | undefined;
 }
 
-/** A key of a context, a tag of a monitor, a clock, or a type of message in flight. Without a name, the whole context or all messages. */
+/**
+ * What a predicate reads: a key of a context, a tag of a monitor, a clock, or the messages in
+ * flight of one type. Without a name, it reads the whole context or all messages.
+ */
 export interface QuestionSubject {
   readonly kind: 'context' | 'messages' | 'tag' | 'time';
   readonly name: string | undefined;
 }
 
 /**
- * A question that a predicate asked about one state of a step: 0 (before, or the only state) or 1
- * (after).
+ * A read by a predicate, and the state that it was from: `side` is 0 for the only state or the
+ * state before a step, and 1 for the state after it.
  */
 export interface Asked {
   readonly key: string;
@@ -53,8 +74,8 @@ export interface Asked {
 }
 
 /**
- * Runs the author's predicate on a state or a step and reports its questions in order. A function
- * that returns integers of 0 or more works too.
+ * Runs the user's predicate on a state or a step, and reports each read to `ask`, in order. The
+ * predicate may also return an integer of 0 or more.
  */
 export type Examine = (
   slots: readonly Int32Array[],
@@ -63,45 +84,61 @@ export type Examine = (
   tally?: Tally,
 ) => boolean | number;
 
-/** Runs an author's test on processes, for a predicate that learns nothing from it but how many pass. */
+/**
+ * Counts the processes that pass a user's test, as in `view.count` or `every`. The predicate only
+ * learns the count, so the test can be cached for each process separately.
+ */
 export interface Tally {
   /**
-   * @param code - The author's test. It must be pure: what another does with its answers can change the result.
+   * @param code - The user's test. It must be pure, because its side effects could change the
+   * predicate's result.
    * @param passes - Tests the process at an index, from 0 to `processCount - 1`.
    * @returns The number of processes that pass.
    */
   count(code: unknown, processCount: number, passes: (index: number) => boolean): number;
-  /** Says that the result has to be checked for each combination of answers, as if there were no tests. */
+  /**
+   * Turns off the separate caching of tests: the predicate's result must be cached for each
+   * combination of all the values that it reads.
+   */
   giveUp(): void;
-  /** Says that later runs ask other questions than this run and those before it. */
+  /**
+   * Announces that later evaluations of the predicate read the state differently, so the paths
+   * learned so far no longer apply.
+   */
   restart?(): void;
 }
 
-/** A call of `view.count`, which a search can answer as one question. If it gives no answer, each process is tested. */
+/**
+ * A call of `view.count`, which a search may answer directly. If the search doesn't, each process
+ * is tested.
+ */
 export interface Counting {
   readonly side: 0 | 1;
   /** The slots of the processes. */
   readonly slots: readonly number[];
-  /** The author's test, whose code may be read. */
+  /** The user's test function. A search may inspect its source code. */
   readonly test: unknown;
-  /** Tests a process with the value that its slot has now. */
+  /** Runs the test on the process in a slot, in the current state. */
   readonly passes: (slot: number, showing?: Showing) => boolean;
 }
 
 /**
- * Evaluates a predicate over states quickly, from a tree of questions and answers learned while it
- * runs.
+ * Evaluates a predicate over states quickly, with a decision tree that is learned during the
+ * search. Each node is a *question*: something that the predicate reads from the state.
  *
- * The author's predicate is slow, because it works on objects and closures. But its next question
- * depends only on the answers so far. Each run is therefore stored as a path of questions, and a
- * state with the same answers gets the same result from integer tables. A predicate that memoizes may ask other questions
- * next time. Then its path begins with the questions that the tree already has.
+ * The user's predicate is slow, because it works on objects and closures. But what it reads next
+ * depends only on the answers so far. Each evaluation is therefore stored as a path of questions,
+ * and a state with the same answers gets the same result from integer tables. A predicate that
+ * memoizes may ask other questions next time. Its path then begins with the questions that the tree
+ * already has.
  *
- * A pure test of one process, as in `view.count` or `every`, has a tree of its own for each process. The path around it
- * goes on by the number of processes that pass, so their answers aren't combined.
+ * A pure test of one process, as in `view.count` or `every`, has its own tree for each process. The
+ * outer path branches only on the number of processes that pass, which avoids a path for each
+ * combination of their answers.
  *
- * Learning a path takes many times as long as the predicate. So if most states have new answers, the predicate just runs,
- * and the tree learns from a sample. That still finds the paths that come back.
+ * Learning a path takes many times as long as running the predicate. So if most states have new
+ * answers, the predicate runs directly, and the tree learns from a sample. The sample still
+ * contains the frequent paths.
  *
  * Cost: two table reads per question; one run of the predicate for each new combination of answers.
  */
@@ -124,23 +161,34 @@ export class DecisionTree implements Questions {
   /** The number of slots of a state when the paths were learned. */
   #slotCount = 0;
   #root = isUnknown;
-  /** The questions of all runs: twice the number, and 1 more for the state after a step. */
+  /**
+   * Everything that the predicate has read so far. Each entry is twice the number of the question,
+   * plus 1 if it was about the state after a step.
+   */
   readonly #asked = new Set<number>();
-  /** For each node, its question. For one that counts processes, the complement of its index in `#sums`. */
+  /**
+   * For each node, the number of its question. A node that counts processes has `~index` instead,
+   * with its index in `#sums`.
+   */
   readonly #nodeQuestion: number[] = [];
   readonly #sums: Sum[] = [];
-  /** Whether tests of processes get trees of their own. */
+  /**
+   * Whether a test of one process, as in `view.count`, gets its own decision tree for each process.
+   */
   #separatesTests = true;
   readonly #nodeSide: (0 | 1)[] = [];
-  /** For each of the first `nodesMax` nodes, the target of each answer below `answersMax`. */
+  /** For each of the first `nodesMax` nodes, the child for each answer below `answersMax`. */
   readonly #nodeNext: number[][] = [];
   /**
-   * The targets of all other answers. A predicate that reads most of every process has as many as
-   * there are states.
+   * The edges that don't fit into `#nodeNext`. A predicate that reads most of every process has
+   * about one edge for each state.
    */
   readonly #edges = new PairMap();
 
-  /** @param run - Like `examine`, but needs to report each question only the first time that any run asks it. */
+  /**
+   * @param run - Like `examine`, but only has to report reads that no earlier evaluation has
+   * reported.
+   */
   constructor(layout: () => Layout, examine: Examine, run = examine) {
     this.#run = run;
     this.#layout = layout;
@@ -175,12 +223,18 @@ export class DecisionTree implements Questions {
     return learns ? this.#learn(states) : endFor(this.#run(states, this.#noteAsked));
   }
 
-  /** Stored results stand for states with the same answers to all questions so far, with or without a node. */
+  /**
+   * Records a read even if it gets no node in the tree. Cached results are only valid for states
+   * that agree on everything that the predicate has ever read.
+   */
   readonly #noteAsked = ({ key, side, question }: Asked): void => {
     this.#asked.add(2 * this.#numberOf(key, question) + side);
   };
 
-  /** The result below a node, or `isUnknown`. */
+  /**
+   * Follows the tree from a node to a leaf, and returns the result there. `isUnknown` if the path
+   * hasn't been learned.
+   */
   // eslint-disable-next-line max-params -- This runs for each state, and must not allocate.
   #descend(
     from: number,
@@ -224,7 +278,7 @@ export class DecisionTree implements Questions {
     return known >= 0 ? known : this.#answer(question, value, false);
   }
 
-  /** What comes after a node for an answer. */
+  /** The child of a node for an answer: another node, a result, or `isUnknown`. */
   #target(node: number, answer: number): number {
     if (node >= nodesMax || answer >= answersMax) return this.#edges.get(node, answer);
     const next = this.#nodeNext[node]!;
@@ -241,7 +295,10 @@ export class DecisionTree implements Questions {
     next[answer] = target;
   }
 
-  /** Clears the paths after slots were added, because questions about all slots now cover more. */
+  /**
+   * Clears the tree after slots were added to the state. A predicate that reads all messages, for
+   * example, now reads the new channels, too.
+   */
   #forget(slotCount: number): void {
     this.#slotCount = slotCount;
     this.#root = isUnknown;
@@ -256,7 +313,7 @@ export class DecisionTree implements Questions {
     return this.#asked.size;
   }
 
-  /** The questions of all runs, by slot. */
+  /** Everything that the predicate has read so far, grouped by slot. */
   get readings(): readonly SlotReading[] {
     const groups = new Map<string, { side: 0 | 1; questions: number[] }>();
     const numberOfParts = new Map<ValueParts | undefined, number>([[undefined, 0]]);
@@ -337,10 +394,12 @@ export class DecisionTree implements Questions {
   }
 
   /**
-   * Adds a run to a tree.
+   * Adds the path of one evaluation to a decision tree.
    *
-   * @param passed - The questions that are answered on the way to the tree. It gets those of the run.
-   * @returns The root of the tree. Undefined if the run tests processes elsewhere than earlier runs with the same answers.
+   * @param passed - The questions that were answered before reaching this tree. The path's
+   * questions are added to the set.
+   * @returns The root of the tree. Undefined if the path counts processes at another point than
+   * earlier paths with the same answers.
    */
   #keep(
     root: number,
@@ -367,7 +426,8 @@ export class DecisionTree implements Questions {
       passed.add(2 * question + side);
       follow(this.#answer(question, states[side]![this.#slotOf[question]!]!));
     };
-    // Without tests, the questions may come in any order.
+    // If no node counts processes, the order of the questions doesn't matter, so the existing nodes
+    // are followed first.
     const isAtOldQuestion = () => node >= 0 && this.#sums.length === 0;
     while (isAtOldQuestion()) followQuestion();
     for (const step of path) {
@@ -418,14 +478,14 @@ function unpacked(layout: Layout, words: Int32Array, offset: number): Int32Array
   return slots;
 }
 
-/** The end of a path for a result. */
+/** Encodes a predicate's result as a leaf of the decision tree. */
 function endFor(result: boolean | number): number {
   return typeof result === 'number' ? firstNumber - result : result ? isTrue : isFalse;
 }
 
 /** A node that counts the processes that pass a test. */
 interface Sum {
-  /** The same object for all closures of one function. */
+  /** Identifies the test. All closures of one function have the same object. */
   readonly code: object;
   /** For each process, the root of the test's tree. */
   readonly roots: number[];
@@ -437,12 +497,15 @@ interface PathQuestion {
   readonly side: 0 | 1;
 }
 
-/** The questions of a run and its tests of processes, in order. */
+/**
+ * What one evaluation of a predicate has read, and the tests that it has applied to processes, in
+ * order.
+ */
 type Path = readonly (
   PathQuestion | { readonly code: object; readonly tests: readonly Branch[] }
 )[];
 
-/** A run of a predicate or of a test, and its result. */
+/** The path of one evaluation of a predicate or of a test, and its encoded result. */
 interface Branch {
   readonly path: Path;
   readonly end: number;
@@ -454,9 +517,12 @@ function questionsOn(path: Path): readonly PathQuestion[] {
   );
 }
 
-/** Collects the path of one run. */
+/** Records the path of one evaluation of a predicate. */
 class RecordedRun implements Tally {
-  /** That of the test that is running, if there is one. */
+  /**
+   * The path that is being recorded: that of the running test of a process, or else that of the
+   * whole predicate.
+   */
   path: Path[number][] = [];
   hasGivenUp = false;
   hasRestarted = false;
@@ -466,7 +532,8 @@ class RecordedRun implements Tally {
     this.path.push({ code: parseFunction(code)!, tests });
     for (let index = 0; index < processCount; index += 1) {
       const { path } = this.#addTest(tests, () => passes(index));
-      // A getter that remembers its value would hide its questions from the rest of the run.
+      // Run the test twice to detect a getter that caches its value. Such a getter would hide its
+      // reads from the rest of the evaluation.
       const again = this.#addTest([], () => passes(index));
       if (again.path.length !== path.length) this.giveUp();
     }

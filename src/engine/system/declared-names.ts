@@ -14,22 +14,29 @@ type Chart = ProcessDeclaration['chart'];
 /** A name that a declaration uses for something in a chart. */
 export interface UsedName {
   readonly name: string;
-  /** What uses it, and for what, as the start of a sentence: `The stimuli of "client" name the event`. */
+  /**
+   * The start of the error message, which says where the name is used: `The stimuli of "client"
+   * name the event`.
+   */
   readonly use: string;
   readonly code: ErrorCode;
-  /** The role that has to know it. By default, any role can. */
+  /** The role whose chart must have the name. By default, any role's chart may have it. */
   readonly role?: string;
-  /** The names that a chart has. */
+  /** Lists the names of this kind that a chart has. */
   readonly namesIn: (chart: Chart, name: string) => Names;
-  /** Whether one of them is meant. */
+  /** Whether `name` refers to the chart's name `known`. */
   readonly isMeant: (known: string, name: string) => boolean;
-  /** What the name is instead, if a chart has it as another kind of name. The error says this after "which". */
+  /**
+   * What the name denotes instead, if a chart has it as another kind of name. The error message
+   * puts this text after "which".
+   */
   readonly otherMeaning?: string | undefined;
 }
 
 /**
- * Requires that a chart has a name. A misspelled one would do nothing, and the protocol would hold. A name is known if a
- * chart has it with any size, parameter value or mutation.
+ * Requires that some chart has a name that a declaration uses. A misspelled name would have no
+ * effect, and the properties might hold for that reason alone. The name may come from any size,
+ * parameter value or mutation.
  *
  * @throws FaultlineError with the nearest name.
  */
@@ -51,7 +58,7 @@ export function requireKnownName(model: Model, used: UsedName): void {
   throw new FaultlineError(code, problem, didYouMean(name, names, fix));
 }
 
-/** The key in a role's `awaits` that means a timer, if any. */
+/** The key in a role's `awaits` that refers to a timer, if any. */
 export function awaitingName(
   { awaits, chart }: ProcessDeclaration,
   timer: string,
@@ -63,8 +70,8 @@ export function awaitingName(
 }
 
 /**
- * Tests whether a property means a timer of a process by a name. The process needn't have one, because a property may ask all
- * processes.
+ * Returns a test for the timers of a process to which a property refers by `name`. The process
+ * needn't have such a timer, because a property may ask all processes.
  *
  * @throws FaultlineError `FL301` if no chart has a timer of this name.
  */
@@ -85,10 +92,13 @@ export function timerTest(
   return (timer) => names.some((one) => isTimerCalled(timer, one));
 }
 
-/** The names of timers that properties have asked for, and that a chart has. */
+/** For each model, the timer names that properties have used and that were found in a chart. */
 const knownTimers = new WeakMap<Model, Set<string>>();
 
-/** The events for which a chart has a transition. The guard of an `always` may also read others. */
+/**
+ * The event types for which a chart has a transition. The list may be incomplete, because the guard
+ * of an `always` transition can test for other types.
+ */
 export function eventsIn(chart: Chart, name: string): Names {
   return knownEvents(chart).getOrInsertComputed(name, () => findEvents(chart, name));
 }

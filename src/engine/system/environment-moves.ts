@@ -69,8 +69,9 @@ function partitionMoves(
 }
 
 /**
- * Makes a test of whether time can pass in a state without changing it: nothing is due, no timer or message comes closer, and no time ages.
- * Such a tick is no move. In a model with a horizon, only a state at the horizon can be idle.
+ * Returns a test for whether time can pass in a state without changing it: nothing is due, no timer
+ * or message counts down, and no timestamp ages. The search generates no move for such a tick. In a
+ * model with a horizon, only states at the horizon pass the test.
  */
 export function idleTest(stateSlots: StateSlots): (slots: Int32Array) => boolean {
   if (!stateSlots.isTimed) return () => false;
@@ -122,7 +123,8 @@ function tickMoves(stateSlots: StateSlots, actions: ActionTable, value: number):
   }));
   if (model.time.horizon === undefined) return ticks;
   const idle = idleAtHorizon(stateSlots);
-  // A move can't test that some process waits, so there is one for each process that can be the first to wait.
+  // A move's conditions can't express "some process is waiting". So there is one move for each
+  // process that can be the first waiting one.
   const conditions = [
     [onlyIf(stateSlots, 0, 'elsewhere')],
     ...idle.map((_, index) => [...idle.slice(0, index), onlyIf(stateSlots, index, 'waiting')]),
@@ -136,14 +138,18 @@ function tickMoves(stateSlots: StateSlots, actions: ActionTable, value: number):
 }
 
 /**
- * The tests that a state is at the horizon, and that no process waits for time. Then a tick changes nothing, as in a model
- * without clocks, so a protocol that hangs is a deadlock or a cycle. Any other tick at the horizon leaves the bounds.
+ * Effects that require that a state is at the horizon and that no process is waiting for time to
+ * pass. A tick then changes nothing, as in a model without clocks, so a stuck protocol shows up as
+ * a deadlock or a cycle. Any other tick at the horizon leaves the bounds of the search.
  */
 function idleAtHorizon(stateSlots: StateSlots): readonly Effect[] {
   return stateSlots.processes.map((_, index) => onlyIf(stateSlots, index, 'idle'));
 }
 
-/** The test that a process is idle at the horizon, waits for time there, or is at another time. */
+/**
+ * An effect that only tests a process: it must be `idle` at the horizon, `waiting` at the horizon
+ * for time to pass, or `elsewhere`, that is, not at the horizon.
+ */
 function onlyIf(
   stateSlots: StateSlots,
   index: number,
@@ -168,7 +174,7 @@ function onlyIf(
 
 /**
  * The effects of one tick on all clocks and messages in flight. They are disabled while a timer or
- * a message is due, because that comes first.
+ * a message is due, because time can't pass a deadline.
  *
  * @param drift - The processes whose clocks drift, by index.
  */
@@ -236,14 +242,15 @@ function channelLater(
 }
 
 /**
- * The most processes that can crash or pause for which a tick is split into parts. Each doubles the ticks of the
- * symbolic search.
+ * A tick is only split into parts if at most this many processes can crash or pause. Each such
+ * process doubles the number of tick transitions in the symbolic search.
  */
 const stoppingMax = 7;
 
 /**
- * How a tick of one process splits into parts for the symbolic search. A message that is due may wait while its
- * receiver is down or paused, so there is an alternative for that case.
+ * Splits the effect of a tick on one process into independent effects on its local state and its
+ * messages, for the symbolic search. A message that is due may wait while its receiver is down or
+ * paused, so that case is a separate alternative.
  */
 function tickParts(
   stateSlots: StateSlots,
@@ -344,7 +351,7 @@ export class InboxMoves {
   > = {
     drop: (index, pair, item) => this.#losses(index, pair, item),
     duplicate: (index, pair, item) => this.#duplications(index, pair, item),
-    // An inbox is unordered.
+    // An inbox is unordered, so there is nothing to reorder.
     reorder: () => [],
   };
   /** Whether a message stays in flight while its receiver would ignore it. */
@@ -356,7 +363,9 @@ export class InboxMoves {
     this.#waits = delivery === 'keeps' || ignored === 'deferred';
   }
 
-  /** The moves of an item in the inbox of the process at `index`. */
+  /**
+   * The moves that deliver, drop or duplicate one message in the inbox of the process at `index`.
+   */
   moves(index: number, pair: Pair, item: number): readonly Move[] {
     let moves = this.#deliveries(index, pair, item);
     for (const kind of this.#steps.messageFaults(index))
@@ -364,7 +373,10 @@ export class InboxMoves {
     return moves;
   }
 
-  /** Those of {@link moves} in which the receiver takes no step, so that its local state makes no difference. */
+  /**
+   * The subset of {@link moves} in which the receiver takes no step, such as a loss. They don't
+   * depend on its local state.
+   */
   withoutReceiver(index: number, pair: Pair, item: number): readonly Move[] {
     const isCopied = this.#steps.stateSlots.model.network.order === 'unordered';
     return this.#steps
@@ -439,7 +451,7 @@ export class ChannelMoves {
     this.#steps = steps;
   }
 
-  /** The moves that deliver an item of a channel when the receiver's slot has this value. */
+  /** The moves that deliver one message of a channel, given the value of the receiver's slot. */
   delivery(item: number, value: number, channel: ChannelSlot): readonly Move[] {
     const { stateSlots, actions } = this.#steps;
     const { to, from } = channel;
@@ -471,7 +483,8 @@ export class ChannelMoves {
       ...crashLossMoves(this.#steps, queue, value),
       ...overtakingMoves(this.#steps, queue, value),
     ];
-    // The fault of one item in a row of equal ones leaves the same queue as that of any other.
+    // Within a sequence of equal messages, a fault leaves the same queue whichever message it hits,
+    // so the result is reused.
     let queues: Partial<Record<FaultKindOn<'message'>, number>> = {};
     for (let at = 0; at < items.length; at += 1) {
       const message = messages[at]!;

@@ -5,8 +5,9 @@ import { isTimerCalled } from './action.ts';
 import type { Clock } from './time/clock.ts';
 
 /**
- * Whose heartbeats a process misses. A timer among the `failures` of its role, such as that of a session, is a failure as
- * long as a process that it awaits sends heartbeats. Otherwise it is an ordinary timer.
+ * The processes whose heartbeats a process doesn't get. A session timer, which a role lists among
+ * its `failures`, counts as a failure as long as a process that it awaits sends heartbeats.
+ * Otherwise it is an ordinary timer.
  *
  * `stopped` and `cutOff` follow from the rest of the global state, so only restarts add states.
  */
@@ -15,29 +16,38 @@ export interface Silence {
   readonly stopped: readonly ProcessId[];
   /** The processes that a partition separates from this one, in either direction. Sorted. */
   readonly cutOff: readonly ProcessId[];
-  /** The sessions whose client has restarted. It sends no heartbeats for its earlier life. See `sessions.ts`. */
+  /**
+   * The sessions whose client has restarted. A restarted client sends no heartbeats for its old
+   * sessions. See `sessions.ts`.
+   */
   readonly orphans: readonly SessionTimer[];
 }
 
-/** A running timer among the `failures` of a role, and one of the processes that it awaits. */
+/**
+ * A session: a running timer that a role lists among its `failures`, and one process that the timer
+ * awaits.
+ */
 export interface SessionTimer {
   /** The ID of the timer. */
   readonly id: string;
   readonly client: ProcessId;
-  /** For `laterSessionsOf`: a process to which the client's new life has sent a message, maybe through others. */
+  /**
+   * Only for `laterSessionsOf`: a process that has got a message from the client since its restart,
+   * directly or through other processes.
+   */
   readonly relay?: ProcessId;
 }
 
-/** All heartbeats arrive. */
+/** The value of {@link Silence} while all heartbeats arrive. */
 export const noSilence: Silence = { stopped: [], cutOff: [], orphans: [] };
 
-/** Something that stops or resumes heartbeats. */
+/** A fault or a repair that stops or resumes heartbeats. */
 export type SilenceChange =
   | { readonly kind: 'crash' | 'restart' | 'pause' | 'resume'; readonly process: ProcessId }
-  /** A partition begins, or heals if nothing is cut off. */
+  /** A partition begins. With an empty `cutOff`, it heals. */
   | { readonly kind: 'partition'; readonly cutOff: readonly ProcessId[] };
 
-/** Whether a change can matter to the timers of a process. */
+/** Whether the timers of a process can be affected when these heartbeats stop or resume. */
 export function noticesSilence(
   { id, failures, awaits, suspectsPaused }: ProcessDeclaration,
   change: SilenceChange,
@@ -71,7 +81,10 @@ export function areSilent(
   return awaited.length > 0 && awaited.every(isSilent);
 }
 
-/** The silence after a change, apart from the sessions that a restart turns into orphans. */
+/**
+ * Updates the processes whose heartbeats are missing, after a fault or a repair. The caller updates
+ * `orphans`.
+ */
 export function silenceAfter(silence: Silence, change: SilenceChange): Silence {
   if (change.kind === 'partition') return { ...silence, cutOff: change.cutOff.toSorted() };
   const { kind, process } = change;
@@ -80,13 +93,16 @@ export function silenceAfter(silence: Silence, change: SilenceChange): Silence {
   return { ...silence, stopped: isStopped ? [...others, process].sort() : others };
 }
 
-/** A text key for a silence: equal exactly for equal ones, and empty if all heartbeats arrive. */
+/** A text key for the missing heartbeats of a process. Empty if all heartbeats arrive. */
 export function silenceText({ stopped, cutOff, orphans }: Silence): string {
   const count = stopped.length + cutOff.length + orphans.length;
   return count === 0 ? '' : JSON.stringify([stopped, cutOff, orphans]);
 }
 
-/** The clock as the other timers see it: those that are failures, by index, are never due. */
+/**
+ * A copy of a clock in which the timers that count as failures are never due, so that they don't
+ * hold up the other timers. `isFailure` is indexed like the timers.
+ */
 export function withoutFailures(clock: Clock, isFailure: readonly boolean[]): Clock {
   return {
     ...clock,

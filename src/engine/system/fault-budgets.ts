@@ -18,7 +18,7 @@ import {
   type SourceBudget,
 } from '../../protocol/budgets.ts';
 
-/** An entry in the fault record: a fault, or the restart of a crashed process. */
+/** An event that can change the fault counts: a fault, or the restart of a crashed process. */
 export type FaultUse = FaultKind | 'restart';
 
 /** A limit on the number of faults. */
@@ -28,22 +28,28 @@ interface Counter {
   /** The index of the process to which the limit applies; undefined for all processes together. */
   readonly process: number | undefined;
   readonly max: number;
-  /** Present if the count stays at its maximum, instead of ruling out more faults. */
+  /** Present if the count stays at `max` when more faults occur, instead of forbidding them. */
   readonly saturates?: true;
-  /** Present if the counter limits nothing, but counts the ticks of a clock's current error. It wraps around at `max`. */
+  /**
+   * Present if the counter limits nothing, and instead counts the ticks of drift that make up one
+   * clock error. It wraps around at `max`.
+   */
   readonly wraps?: true;
 }
 
-/** The budget for work of one process and one source. */
+/** The budget of one process for one stimulus or timer. */
 interface WorkCounter extends SourceBudget {
   readonly process: number;
 }
 
-/** The faults and the work so far, as far as a limit depends on them. */
+/** The faults and the work so far. Only counts that some limit depends on are recorded. */
 interface FaultRecord {
   /** The number of faults for each counter. */
   readonly counts: readonly number[];
-  /** The number of steps for each counter of work. It stops at one above the budget. */
+  /**
+   * For each work budget, the number of steps that have spent it. The count stops at one above the
+   * budget.
+   */
   readonly spent: readonly number[];
   /** The number of processes that are down. Always 0 when no limit is set. */
   readonly down: number;
@@ -52,10 +58,11 @@ interface FaultRecord {
 }
 
 /**
- * Numbers the values of the fault record: the faults and the work used from each budget, and the active partition.
+ * Numbers the values of the fault record: the faults and the work used from each budget, and the
+ * active partition.
  *
- * Faults without a budget are not counted, because a count would split otherwise equal states. Those that
- * the model has `flagged` count up to 1.
+ * Faults without a budget are not counted, because a count would split otherwise equal states.
+ * Faults that the model lists in `flagged` are counted up to 1.
  */
 export class FaultBudgets {
   readonly #records = new Interner<string, FaultRecord>();
@@ -86,7 +93,7 @@ export class FaultBudgets {
     return hasCounters || this.#atOnce < Infinity || this.#partitions;
   }
 
-  /** Whether a fault or restart changes the record. If not, it is always allowed. */
+  /** Whether a fault or a restart changes the fault record. One that doesn't is always allowed. */
   isNoted(use: FaultUse, process: number | undefined): boolean {
     if (use === 'restart') return this.#atOnce < Infinity;
     const counts = this.counters.some((counter) => isCountedBy(counter, use, process));
@@ -136,7 +143,10 @@ export class FaultBudgets {
     return isOver || down > this.#atOnce ? disabled : this.numberOf({ ...before, counts, down });
   }
 
-  /** The record after a process has taken a source of work once more, even beyond its budget. */
+  /**
+   * The fault record after a process has taken a budgeted stimulus or timeout once more, even
+   * beyond its budget.
+   */
   afterSpending(process: number, name: string, value: number): number {
     const before = this.#records.valueOf(value);
     const spent = this.workCounters.map((counter, at) => {
@@ -157,7 +167,7 @@ export class FaultBudgets {
     return this.numberOf({ ...this.#records.valueOf(value), partition });
   }
 
-  /** The faults so far, by counter, and the processes that are down. */
+  /** The fault record with this number. */
   record(value: number): FaultRecord {
     return this.#records.valueOf(value);
   }

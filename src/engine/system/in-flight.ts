@@ -5,11 +5,11 @@ import type { Asked } from './decision-tree.ts';
 import type { Seen } from './questions.ts';
 import type { StateSlots } from './state-slots.ts';
 
-/** A slot that holds messages. */
+/** A slot of the state that holds messages: a fifo channel, or a process with its inbox. */
 interface MessageSlot {
   readonly slot: number;
   readonly itemsAt: (value: number) => readonly number[];
-  /** The part of each value that contains the messages: see {@link ValueParts}. */
+  /** For a process slot, maps each slot value to its inbox: see {@link ValueParts}. */
   readonly parts?: ValueParts;
 }
 
@@ -67,20 +67,27 @@ function listMessages(seen: Seen, type: string | undefined): Envelope[] {
   return envelopes;
 }
 
-/** The question about the messages of some type in a slot, and how to read them from its values. */
+/**
+ * A property's read of the messages of one type in a slot, with a function that lists these
+ * messages for a slot value.
+ */
 interface MessageQuestion extends Omit<Asked, 'side'>, Pick<MessageSlot, 'itemsAt'> {
-  /** The question about their number. */
+  /** The read of only the number of these messages. */
   readonly count: Omit<Asked, 'side'>;
 }
 
-/** The questions about each type of message. Some properties ask them in most states. */
+/**
+ * For each system, a cache of the reads of messages by type. Some properties read messages in most
+ * states.
+ */
 const knownQuestions = new WeakMap<StateSlots, Map<string, readonly MessageQuestion[]>>();
 
 function messageQuestions(stateSlots: StateSlots, type: string | undefined) {
   const { messageTable, channels } = stateSlots;
   const known = knownQuestions.get(stateSlots) ?? new Map<string, readonly MessageQuestion[]>();
   if (known.size === 0) knownQuestions.set(stateSlots, known);
-  // A search adds channels when they are first used.
+  // The number of channels is part of the cache key, because a search adds channels when they are
+  // first used.
   const name = type === undefined ? `${channels.length}` : `${channels.length} ${type}`;
   return known.getOrInsertComputed(name, () => {
     const isWanted = (item: number) =>
@@ -104,7 +111,7 @@ function messageQuestions(stateSlots: StateSlots, type: string | undefined) {
 }
 
 /**
- * The slots that hold messages, and how to read the items from their values.
+ * The slots that hold messages, each with a function that lists the messages for a slot value.
  *
  * The order must not depend on the order of discovery, because another search rebuilds the trace.
  * Channels are therefore sorted, and the messages of an inbox are sorted by sender and text.
@@ -117,7 +124,7 @@ export function messageSlots(stateSlots: StateSlots): readonly MessageSlot[] {
     )
     .map(({ slot, channel }) => ({ slot, itemsAt: (value: number) => channel.items(value) }));
   if (stateSlots.model.network.order === 'fifo') return queues;
-  // Items of the same message are already sorted by due time, and sorting is stable.
+  // Copies of the same message are already sorted by due time, and sorting is stable.
   const messageAt = (item: number) => messageTable.message(messageTable.messageOf(item));
   const inOrder = (one: number, other: number): number => {
     const left = messageAt(one);

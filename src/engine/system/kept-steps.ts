@@ -8,10 +8,10 @@ import type { ChartStates } from './chart-states.ts';
 
 type Context = Emission['context'];
 
-/** A step without the state that it leads to. Most steps of a chart share a few of these. */
+/** A step without its next state. Most steps of a chart share a few such outlines. */
 type Outline = Omit<LocalStep, 'next'>;
 
-/** A step from a table. The objects of its next state are made only if it is asked for. */
+/** A cached step. The objects of its next state are only rebuilt when `next` is read. */
 export class KeptStep implements LocalStep {
   readonly emissions: LocalStep['emissions'];
   readonly timersBefore: LocalStep['timersBefore'];
@@ -39,15 +39,20 @@ export class KeptStep implements LocalStep {
   }
 }
 
-/** The first steps stay objects, so that those who look at each step once can recognize them. */
+/**
+ * The first steps are kept as objects, up to this number, so that callers can recognize a repeated
+ * step by identity.
+ */
 const objectsMax = 2 ** 14;
-/** About what an outline takes, with its text. */
+/** The approximate memory for one `Outline` and its text key. */
 const outlineBytes = 500;
 
 /**
- * Stores steps as two integers: the index of the next state, and that of an outline.
+ * Stores each step as two integers: the index of its next state, and the index of its `Outline`,
+ * which is the rest of the step.
  *
- * An emission keeps only the part of its context that a crash in the middle of the step would leave.
+ * Of the context at an emission, only the durable part is kept, which is all that a crash in the
+ * middle of the step needs.
  */
 export class KeptSteps {
   readonly #states: ChartStates;
@@ -55,12 +60,18 @@ export class KeptSteps {
   readonly #cells = new IntList();
   readonly #objects: KeptStep[] = [];
   readonly #outlines: Outline[] = [];
-  /** The indices of the outlines, by their parts and then by the rest as text. Equal lists of parts are the same object. */
+  /**
+   * The index of each outline, keyed by its `visited` list and then by the rest as text. Equal
+   * `visited` lists are the same object.
+   */
   readonly #indices = new Map<Outline['visited'], Map<string, number>>();
   #lastOutline = -1;
   #durables: ValueTable | undefined;
 
-  /** @param durableOf - Undefined if no crash can interrupt a step. */
+  /**
+   * @param durableOf - Extracts the durable part of a context. Undefined if no crash can interrupt
+   * a step.
+   */
   constructor(states: ChartStates, durableOf?: (context: Context) => Context) {
     this.#states = states;
     this.#durableOf = durableOf;
@@ -77,7 +88,6 @@ export class KeptSteps {
     return this.#cells.push(this.#outlineOf(step)) >> 1;
   }
 
-  /** The step with a number. */
   step(number: number): KeptStep {
     if (number < this.#objects.length) return this.#objects[number]!;
     const outline = this.#outlines[this.#cells.at(2 * number + 1)]!;
@@ -95,7 +105,8 @@ export class KeptSteps {
     });
     const isBare =
       emissions.length + timersBefore.length + timersStarted.length + actorsStarted.length === 0;
-    // Emitted events are JSON. A durable part may not be yet.
+    // Emitted events are always JSON, but the durable context in the middle of a step may not be.
+    // So it is numbered instead of stringified.
     const written =
       this.#durableOf &&
       emissions.map(({ context }) =>
@@ -126,7 +137,7 @@ export class KeptSteps {
 const noContext: Context = {};
 const durable = { where: () => 'what is durable in the middle of a step' };
 
-/** Whether two steps have no emissions, and the same outline. */
+/** Whether two steps emit nothing, and are equal apart from their next states. */
 function areAlike(one: Outline, other: Outline): boolean {
   return (
     one.visited === other.visited &&

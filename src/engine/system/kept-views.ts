@@ -5,31 +5,39 @@ import { contextQuestion, contextView, lastingProcessView, processView } from '.
 import type { SlotQuestion } from './decision-tree.ts';
 import { answered, question, type Seen } from './questions.ts';
 
-/** More views are dropped all together. */
+/** The cache of views is cleared when it reaches this size. */
 const viewsMax = 2 ** 13;
 
 interface KeptView {
   readonly view: ProcessView;
-  /** Whether a property can see an order of keys in it without a report. */
+  /**
+   * Whether the view contains a record whose order of keys a property could read without that read
+   * being recorded.
+   */
   readonly hasOrder: boolean;
 }
 
 /**
- * The views of processes that a property has read, by local state. A property that runs in most states of a system meets the
- * same few local states again and again. Their views have reported their questions, and know their answers.
+ * Caches the views of processes that a property has read, by local state. A property that runs in
+ * most global states sees the same few local states again and again. A cached view has already
+ * reported its reads, and has their values.
  *
- * A proxy takes ten times as long to read as a record. So the context of a local state that comes back is a record, in which
- * the keys that the property is known to read are reported at once.
+ * A proxy takes ten times as long to read as a plain record. So when a local state recurs, its
+ * context becomes a plain record, and the keys that the property is known to read are reported up
+ * front.
  */
 export class KeptViews {
   readonly ask: Seen['ask'];
   readonly #asked: ReadonlyMap<string, SlotQuestion>;
-  /** By twice the slot, plus the side. Null for a local state that was met once. */
+  /**
+   * The cached views, indexed by `2 * slot + side` and then by local state. Null for a local state
+   * that has occurred only once.
+   */
   #views: Map<number, KeptView | null>[] = [];
   #count = 0;
   #generation = 0;
 
-  /** @param asked - The questions of the property so far, by key. */
+  /** @param asked - Everything that the property has read so far, by key. */
   constructor(ask: Seen['ask'], asked: ReadonlyMap<string, SlotQuestion>) {
     this.ask = ask;
     this.#asked = asked;
@@ -39,7 +47,7 @@ export class KeptViews {
   readonly processView = (seen: Seen, slot: number): ProcessView => {
     const { stateSlots, side, slots } = seen;
     const { propertyValues } = stateSlots;
-    // The local states of a single process don't come back.
+    // With a single process, each local state occurs only once, so caching gains nothing.
     if (stateSlots.processes.length === 1) return processView(seen, slot);
     if (propertyValues.generation !== this.#generation || this.#count === viewsMax) {
       [this.#views, this.#count, this.#generation] = [[], 0, propertyValues.generation];
@@ -69,7 +77,8 @@ export class KeptViews {
     for (const [at, field] of fields.entries()) {
       const key = tuples.simpleValue(tuples.partOf(keys!, at)) as string;
       const { asked, numberFor } = contextQuestion(seen, slot, key);
-      // It matters in which runs a property reads a Set, a Map or a constant.
+      // Sets, Maps and constants stay behind getters, because the checks of order and identity must
+      // know which evaluations read them.
       if (
         this.#asked.has(asked[0].key) &&
         !tuples.has(numberFor(seen.slots[slot]!), Trait.entryOrder | Trait.constant)
@@ -83,8 +92,9 @@ export class KeptViews {
 }
 
 /**
- * The number of a process's context, if it has the keys of the first one. A record doesn't report that a property lists its
- * keys, or reads one that it lacks. So this reports the question whether the keys are the usual ones.
+ * The number of a process's context, or undefined if its keys differ from those of the chart's
+ * first context. A plain record can't report that a property lists its keys or reads a missing key.
+ * So this function records a read of whether the keys are the usual ones.
  */
 function usualContext(seen: Seen, slot: number): number | undefined {
   const { stateSlots } = seen;

@@ -1,11 +1,13 @@
 import { ValueTable } from '../../protocol/values/value-table.ts';
 
 /**
- * What the searches of a check have learned about the messages to one process. A message is live in a state of its receiver
- * if it has an effect there, or in a state that can follow, like a live variable in a compiler.
+ * What the searches of a check have learned about the messages to one process. A message is live in
+ * a state of its receiver if it has an effect there, or in a state that can follow, like a live
+ * variable in a compiler.
  *
- * States and messages are known by their keys, because each search gives them other numbers. An error here costs time, but
- * never changes a verdict: `ObsoleteMessages` verifies every message that it drops.
+ * States and messages are identified by their keys, because each search numbers them differently.
+ * An error here costs time, but never changes a verdict: `ObsoleteMessages` verifies every message
+ * that it drops.
  *
  * Cost: one bit for each state of the chart and message.
  */
@@ -18,7 +20,7 @@ export class LiveMessages {
     return (this.#state(state).live & this.#bit(message)) !== 0n;
   }
 
-  /** Notes that a message is live in a state, and so in all earlier ones. */
+  /** Records that a message is live in a state, and therefore in all states that lead to it. */
   add(state: number, message: string): void {
     spread(this.#state(state), this.#bit(message));
   }
@@ -44,11 +46,11 @@ export class LiveMessages {
 interface ChartState {
   /** A bit for each live message. */
   live: bigint;
-  /** The states with a step to this one. */
+  /** The predecessors of this state. */
   readonly earlier: Set<ChartState>;
 }
 
-/** Makes messages live in a state and in all earlier ones. */
+/** Marks messages as live in a state and in all states that lead to it. */
 function spread(start: ChartState, messages: bigint): void {
   const open = [start];
   for (let state = open.pop(); state !== undefined; state = open.pop()) {
@@ -58,17 +60,22 @@ function spread(start: ChartState, messages: bigint): void {
   }
 }
 
-/** What a check needs to infer obsolete messages. It outlasts the searches, which all add to it. */
+/**
+ * What a check has learned about which messages are obsolete. All of its searches share this object
+ * and add to it.
+ */
 export interface Inference {
   /** For each process, the messages that are known to be live. */
   readonly live: readonly LiveMessages[];
   /** The types of messages that a property or the constraint reads. They are never dropped. */
   readonly keptTypes: Set<string>;
-  /** The table of all searches, so that the key of a state stays the same. */
+  /**
+   * The table that numbers values. All searches share it, so that a state has the same key in each.
+   */
   readonly values: ValueTable;
 }
 
-/** Begins an inference for this many processes. */
+/** Creates an empty {@link Inference} for this many processes. */
 export function newInference(processCount: number): Inference {
   return {
     live: Array.from({ length: processCount }, () => new LiveMessages()),

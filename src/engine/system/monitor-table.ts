@@ -36,23 +36,28 @@ export class MonitorTable {
   readonly declaration: MonitorDeclaration;
   readonly vocabulary: Vocabulary;
   readonly #stepper: Stepper;
-  /** For each number of a state, twice that of the chart's state, plus its phase: see {@link phaseOf}. */
+  /** For each monitor state, `2 * chartState + phase`: see {@link phaseOf}. */
   readonly #states = new IntList();
-  /** The reverse, plus one. */
+  /**
+   * The inverse of `#states`. Each entry is the state's number plus one, so that 0 means unknown.
+   */
   readonly #numbers = new IntList();
-  /** The actors that wait for an answer in any state. */
+  /** The invoked actors that are waiting for an answer in some state of the monitor. */
   readonly #waiting = new Set<string>();
   readonly #observations = new Interner<string, Observation>();
   readonly #steps: StepTable;
   readonly #observationForms: Forms<Observation>;
-  /** The observations so far, by form. */
+  /** The observations so far, keyed by their exact representation. */
   readonly #known = new Map<string, Observation>();
-  /** The same by trigger. */
+  /** The observations so far, keyed by their trigger. */
   readonly #onTrigger = new Map<Trigger, Observation>();
   /** Called with each step when it is first taken. */
   onStep: ((step: HeardStep) => void) | undefined;
 
-  /** The name under which its states and observations are merged. */
+  /**
+   * The monitor's name in `Merging`, which decides whether its equal states and observations are
+   * merged.
+   */
   readonly owner: string;
 
   /** @param merging - Decides whether states and observations are merged. */
@@ -77,7 +82,10 @@ export class MonitorTable {
     return this.#steps.count;
   }
 
-  /** The code that the monitor would have run: its plain functions, and its promises and other actors that never answer. */
+  /**
+   * The monitor's code that the check doesn't run: plain functions as actions, and invoked actors,
+   * which never answer.
+   */
   get assumed(): readonly string[] {
     return [
       ...this.#stepper.assumed,
@@ -85,17 +93,17 @@ export class MonitorTable {
     ];
   }
 
-  /** See `ProcessTable`. */
+  /** The states of the monitor's chart, in each representation in which they were found. */
   get states(): ChartStates {
     return this.#steps.states;
   }
 
-  /** See `ProcessTable`. */
+  /** An estimate of the memory for the monitor's states and steps. */
   get bytes(): number {
     return this.#steps.bytes + this.#states.bytes + this.#numbers.bytes;
   }
 
-  /** See `ProcessTable`. */
+  /** Computes steps from any state of the chart, without caching them. */
   get stepper(): Pick<Stepper, 'once' | 'isIdle'> {
     return this.#stepper;
   }
@@ -105,14 +113,14 @@ export class MonitorTable {
     return this.states.stateAt(this.chartStateOf(value));
   }
 
-  /** The number that the state has in {@link states}. */
+  /** The number of a monitor state's chart state in {@link states}. */
   chartStateOf(value: number): number {
     return this.#states.at(value) >> 1;
   }
 
   /**
-   * The phase of a state. It changes if a step leaves the states tagged `hot` and enters one again, because the states
-   * before and after the step don't show that.
+   * A bit that flips whenever a step leaves the states tagged `hot` and enters one again. Without
+   * it, the states before and after such a step wouldn't show that the monitor has left them.
    */
   phaseOf(value: number): 0 | 1 {
     return (this.#states.at(value) & 1) as 0 | 1;
@@ -130,7 +138,7 @@ export class MonitorTable {
     return [...this.#known.values()].map(({ event }) => event);
   }
 
-  /** Their types. */
+  /** The distinct types of the observations so far. */
   get observedTypes(): readonly string[] {
     return [...new Set(this.observations.map(({ type }) => type))];
   }
@@ -184,12 +192,18 @@ export class MonitorTable {
     return step;
   }
 
-  /** The text that identifies this observation in a new search. */
+  /**
+   * The key that an observation would have if the search started again, with what is now known
+   * about merging.
+   */
   textNow(event: EventData): string {
     return this.#observationForms.textNow(this.#observed(event));
   }
 
-  /** The steps to compare between merged forms. */
+  /**
+   * The steps to repeat from each representation of a merged state, to verify that all of them
+   * behave alike.
+   */
   trials(): Generator<Trial> {
     return this.#steps.trials({
       formsOf: (trigger) => this.#observationForms.like(this.#onTrigger.get(trigger)!),
@@ -197,19 +211,23 @@ export class MonitorTable {
       textOf: (step) => {
         // A state that the monitor only passes through can be a violation, too.
         const entered = step.visited.flatMap(({ kind, name }) => (kind === 'state' ? name : []));
-        // Steps are compared only while states are merged, so the number stands for the data. Asking for it notes the form.
+        // Steps are only compared while states are merged, so equal numbers mean equal data.
+        // Looking the number up also registers the new representation.
         const number = this.#steps.numberOf(requireSilent(this.declaration.id, step));
         return `${entered.join()} ${number}`;
       },
     });
   }
 
-  /** See `ProcessTable`. */
+  /** Whether the search must be repeated: see `StepTable.isOutdated`. */
   get isOutdated(): boolean {
     return this.#steps.isOutdated;
   }
 
-  /** See `ProcessTable`. */
+  /**
+   * Whether the monitor's merged states differ only in the order of keys, and its code is proved to
+   * ignore that order.
+   */
   get isMergeProved(): boolean {
     const { chart, input } = this.declaration;
     const declared = [chart.config, chart.implementations, input];
@@ -220,7 +238,10 @@ export class MonitorTable {
     );
   }
 
-  /** See `ProcessTable`. */
+  /**
+   * Whether each state and observation was found in only one representation, so that nothing was
+   * merged.
+   */
   get areSingle(): boolean {
     return this.states.areSingle && this.#observationForms.areSingle;
   }
@@ -253,7 +274,10 @@ export function monitorStart(id: string, step: LocalStep): LocalState {
   return stayingState(passedStates(undefined, step));
 }
 
-/** Of the states that a monitor passes, the one in which it stays: the last one, unless that would hide a violation. */
+/**
+ * The state in which a monitor ends a step, given the states that it passes through. That is the
+ * last one, unless this would hide a violation.
+ */
 function stayingState(passed: readonly LocalState[]): LocalState {
   const isViolation = ({ snapshot }: LocalState) => snapshot.hasTag('violation');
   const last = passed.at(-1)!;

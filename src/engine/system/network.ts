@@ -35,9 +35,9 @@ export interface Message extends Form {
  */
 export class MessageTable {
   readonly #messages = new Interner<string, Message>();
-  /** The forms of the messages to each process. */
+  /** For each receiver, the representations in which its messages were found. */
   readonly #forms: readonly Forms<Message>[];
-  /** The messages found so far, by form. */
+  /** The messages found so far, keyed by their exact representation. */
   readonly #known = new Map<string, Message>();
   readonly #numbers = new Map<Trigger, number>();
   readonly #envelopes: Envelope[] = [];
@@ -78,7 +78,7 @@ export class MessageTable {
     return this.#messages.valueOf(message);
   }
 
-  /** The number of the message that is a trigger. Undefined for other triggers. */
+  /** The number of the message whose delivery has this trigger. Undefined for other triggers. */
   messageOn(trigger: Trigger): number | undefined {
     return this.#numbers.get(trigger);
   }
@@ -93,28 +93,32 @@ export class MessageTable {
     }));
   }
 
-  /** The item of a newly sent message. */
+  /**
+   * The item (a message number combined with its due time) for a message that has just been sent.
+   */
   itemOf(message: number): number {
     const delayMax = this.#delayMax;
     return delayMax === undefined ? message : message * (delayMax + 1) + delayMax;
   }
 
-  /** The number of an item's message. */
+  /** The message number in an item, without the due time. */
   messageOf(item: number): number {
     return this.#delayMax === undefined ? item : Math.floor(item / (this.#delayMax + 1));
   }
 
-  /** The ticks until an item is due; undefined when delays are unlimited. */
+  /** The ticks until a message in flight is due; undefined when delays are unlimited. */
   ticksLeft(item: number): number | undefined {
     return this.#delayMax === undefined ? undefined : item % (this.#delayMax + 1);
   }
 
-  /** The item `count` ticks later. An item that is due stays due. */
+  /**
+   * The item (a message with its due time) `count` ticks later. A message that is due stays due.
+   */
   tickLater(item: number, count = 1): number {
     return item - Math.min(count, this.ticksLeft(item) ?? 0);
   }
 
-  /** The item of another message that is due at the same time as `item`. */
+  /** Combines a message with the due time of `item`. */
   itemLike(item: number, message: number): number {
     return this.#delayMax === undefined
       ? message
@@ -130,13 +134,16 @@ export class MessageTable {
     return this.#numberOf(this.#sent(from, sent));
   }
 
-  /** The text that would identify a message in a new search: see `Forms`. */
+  /**
+   * The key that a message would have if the search started again, with what is now known about
+   * merging: see `Forms`.
+   */
   textNow(from: number, sent: SentMessage): string {
     const message = this.#sent(from, sent);
     return this.#forms[message.to]!.textNow(message);
   }
 
-  /** All forms merged with a message, its own first. */
+  /** All representations that are merged with a message, beginning with its own. */
   formsOf(message: number): readonly Message[] {
     const entry = this.message(message);
     return this.#forms[entry.to]!.like(entry);
@@ -147,12 +154,12 @@ export class MessageTable {
     return this.#messages.values;
   }
 
-  /** All messages in each form in which they were found, as properties see them. */
+  /** All messages as properties see them, once for each representation in which they were found. */
   get data(): readonly object[] {
     return [...this.#known.values()].map(({ event, to }) => ({ ...event, to: this.#ids[to] }));
   }
 
-  /** Whether all messages were found in a single form. */
+  /** Whether each message was found in only one representation, so that nothing was merged. */
   get areSingle(): boolean {
     return this.#forms.every(({ areSingle }) => areSingle);
   }
@@ -190,11 +197,14 @@ export class MessageTable {
 
 const usualItemsMax = 64;
 
-/** Measures the lists of items that inboxes and channels have numbered. Where messages pile up, these take most of the time and memory. */
+/**
+ * Measures the message lists of all inboxes and channels. If messages pile up, these lists take
+ * most of the time and memory.
+ */
 export class ListSizes {
-  /** The total number of items by which the lists exceed `usualItemsMax`. */
+  /** The total number of messages by which the lists exceed `usualItemsMax`. */
   excessItems = 0;
-  /** The faults that were computed for the items of queues. */
+  /** The number of faults that were computed for messages in fifo channels. */
   queueFaults = 0;
   /** An estimate of the memory for each list, its text and its entry in a map. */
   bytes = 0;
@@ -209,13 +219,15 @@ export class ListSizes {
 type Items = Pick<MessageTable, 'messageOf' | 'ticksLeft' | 'tickLater'>;
 
 /**
- * Numbers the possible contents of inboxes: sorted lists of items, see {@link MessageTable}. The
- * empty inbox is 0.
+ * Numbers the possible contents of inboxes. Each is a sorted list of items, which are messages with
+ * their due times: see {@link MessageTable}. The empty inbox is 0.
  */
 export class Inboxes {
-  /** A search may lose the copies of a message beyond this number: see {@link capped}. */
+  /**
+   * The maximum number of copies of one message in an inbox. {@link capped} drops further copies.
+   */
   copiesMax = Infinity;
-  /** Whether {@link capped} has lost a copy. */
+  /** Whether {@link capped} has dropped a copy of a message. */
   hasCapped = false;
   readonly sizes = new ListSizes();
   readonly #inboxes = new Interner<string, readonly number[]>();
@@ -232,7 +244,7 @@ export class Inboxes {
     this.#intern([]);
   }
 
-  /** An estimate of the memory, with that of the channels. */
+  /** An estimate of the memory for all inboxes and channels. */
   get bytes(): number {
     return this.sizes.bytes + this.#added.entries.byteLength + this.#removed.entries.byteLength;
   }
@@ -242,7 +254,10 @@ export class Inboxes {
     return this.#inboxes.valueOf(inbox);
   }
 
-  /** The items that a receiver can choose from. Those of the same message are one choice: the item that is due first. */
+  /**
+   * The messages that a receiver can take next. Of several copies of a message, only the one that
+   * is due first is listed.
+   */
   offered(inbox: number): readonly number[] {
     const messageOf = (item: number) => this.#messageTable.messageOf(item);
     return this.items(inbox).filter(
@@ -276,7 +291,10 @@ export class Inboxes {
     });
   }
 
-  /** The inbox after a message was received in a network that keeps messages. From now on, the item counts as due. */
+  /**
+   * The inbox after a message was received, in a network that keeps messages in flight. The
+   * message's remaining ticks become 0, which marks it as received.
+   */
   received(inbox: number, item: number): number {
     const left = this.#messageTable.ticksLeft(item) ?? 0;
     return left === 0 ? inbox : this.add(this.remove(inbox, item), item - left);
@@ -340,9 +358,12 @@ function remembered(known: PairMap, inbox: number, item: number, make: () => num
 interface Content {
   /** The items in the queue, head first: see {@link MessageTable}. */
   readonly items: readonly number[];
-  /** Whether a partition blocks the channel. Recorded only if that affects its items. */
+  /**
+   * Whether a partition blocks the channel. Only recorded if partitions drop messages or delays are
+   * limited.
+   */
   readonly cut: boolean;
-  /** Whether its receiver is down or paused. Recorded only if that affects its items. */
+  /** Whether the channel's receiver is down or paused. Only recorded if delays are limited. */
   readonly receiverStopped: boolean;
   /** Whether the channel belongs to a closed connection, and so loses every message: see `closingEffects`. */
   readonly closed: boolean;
@@ -351,7 +372,10 @@ interface Content {
 /** Numbers the possible values of one fifo channel. The empty channel is 0. */
 export class Channel {
   readonly #contents: Content[] = [];
-  /** The values, by a hash of their content and by the number of earlier values with that hash. */
+  /**
+   * The number of each content, keyed by its hash and by its rank among the contents with that
+   * hash.
+   */
   readonly #values = new PairMap();
   readonly #messageTable: Pick<MessageTable, 'ticksLeft' | 'tickLater'>;
   readonly #sizes: ListSizes;
@@ -370,7 +394,10 @@ export class Channel {
     return this.#contents[value]!.items;
   }
 
-  /** Whether a partition blocks the channel, as far as this is recorded. */
+  /**
+   * Whether a partition blocks the channel. Only recorded if partitions drop messages or delays are
+   * limited.
+   */
   isCut(value: number): boolean {
     return this.#contents[value]!.cut;
   }
@@ -440,16 +467,17 @@ export class Channel {
   }
 
   /**
-   * The value of this channel that corresponds to `value` of another channel.
+   * Copies the content with the number `value` from another channel, and returns its number in this
+   * channel.
    *
-   * @param itemLike - Maps an item to the corresponding one.
+   * @param itemLike - Maps each message of the other channel to a message of this one.
    */
   like(other: Channel, value: number, itemLike: (item: number) => number): number {
     const { items, ...rest } = other.#contents[value]!;
     return this.#intern({ ...rest, items: items.map(itemLike) });
   }
 
-  /** The channel with other items. */
+  /** The channel with its messages replaced by `items`. */
   holding(value: number, items: readonly number[]): number {
     const { cut, receiverStopped, closed } = this.#contents[value]!;
     return this.#intern({ items, cut, receiverStopped, closed });

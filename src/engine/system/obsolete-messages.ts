@@ -16,54 +16,69 @@ export interface MessageAt {
 
 /** A local state in which a message that was dropped could still be in flight. */
 export interface DroppedAt extends MessageAt {
-  /** The local state before, and the number of the action from there. Undefined where the message was dropped. */
+  /**
+   * The receiver's previous local state, and the number of the action that led from there to this
+   * one. Undefined in the state in which the message was dropped.
+   */
   readonly after?: { readonly earlier: DroppedAt; readonly action: number | undefined };
 }
 
 /** What is known about the local states of one process. */
 class Receiver {
-  /** For each local state and message, 1 if it is dropped, otherwise 0. */
+  /** For each local state and message, 1 if the message is dropped as obsolete, otherwise 0. */
   readonly answers = new PairMap();
   /** For each local state and inbox, the inbox without obsolete messages. */
   readonly inboxes = new PairMap();
-  /** For each local state, the next ones, each with the number of an action that leads there. */
+  /** For each local state, its successors, each with the number of an action that leads there. */
   readonly next: Map<number, number | undefined>[] = [];
   /** For each local state, the messages that were dropped there or earlier. */
   readonly dropped: Map<number, DroppedAt>[] = [];
 }
 
 /**
- * Drops obsolete messages from their inboxes, and verifies that they are obsolete. Either roles declare them, or they are
- * inferred: a message without an effect is assumed to be obsolete, unless it is known to have one later.
+ * Drops obsolete messages from their inboxes, and verifies that they are obsolete. Either roles
+ * declare them, or they are inferred: a message without an effect is assumed to be obsolete, unless
+ * it is known to have one later.
  *
- * A message is dropped when it could be delivered, so dropping it is the same as a delivery without an effect. It could
- * also stay in flight and arrive later. Therefore it follows its receiver through all local states that the search finds
- * from there, also through crashes, and its delivery is computed in each of them.
+ * A message is dropped when it could be delivered, so dropping it is the same as a delivery without
+ * an effect. It could also stay in flight and arrive later. So its delivery is computed in every
+ * local state that the receiver reaches from there, also after crashes.
  *
- * Cost: one lookup for each move of a process slot value. One local step for each local state and message dropped
- * before it, which a search that keeps the messages would compute, too.
+ * Cost: one lookup for each move of a process slot value. One local step for each local state and
+ * message dropped before it, which a search that keeps the messages would compute, too.
  */
 export class ObsoleteMessages {
-  /** The first delivery of a dropped message that has an effect. Then the search has missed states. */
+  /**
+   * The first case in which a dropped message would have had an effect. If there is one, the search
+   * has missed states.
+   */
   wrong: DroppedAt | undefined;
   /** The dropped messages, by number, each with the first local state in which it was dropped. */
   readonly dropped = new Map<number, MessageAt>();
-  /** Whether a chart has a transition for a dropped message, although it has no effect. */
+  /** Whether a chart has taken a transition on a dropped message, without any effect. */
   isAnyTaken = false;
-  /** Called with each answer of a role's function `obsolete`. */
+  /** Called each time that a role's `obsolete` function has been evaluated. */
   onAnswer: ((asked: MessageAt) => void) | undefined;
-  /** Called with each local state that a dropped message has followed its receiver to. */
+  /** Called for each local state in which a dropped message has been verified to have no effect. */
   onFollow: ((reached: DroppedAt) => void) | undefined;
-  /** With symmetry: a message and a local state under all permutations, which must get the same answer. */
+  /**
+   * Under symmetry, all permutations of a message and a local state. The message must be obsolete
+   * in all of them or in none.
+   */
   orbitOf: (asked: MessageAt) => readonly MessageAt[] = (asked) => [asked];
   /** The number of deliveries that were verified. */
   followedCount = 0;
   readonly #stateSlots: StateSlots;
   readonly #inference: Inference | undefined;
-  /** Undefined for the processes that keep all messages. */
+  /**
+   * What is known about each receiver. Undefined for a process whose messages are never dropped.
+   */
   readonly #receivers: readonly (Receiver | undefined)[];
 
-  /** @param inference - Takes the place of the declarations. */
+  /**
+   * @param inference - If given, obsolete messages are inferred, and the roles' `obsolete`
+   * functions are ignored.
+   */
   constructor(stateSlots: StateSlots, inference?: Inference) {
     this.#stateSlots = stateSlots;
     this.#inference = inference;
@@ -141,7 +156,10 @@ export class ObsoleteMessages {
     this.#inference?.live[process]!.add(this.#keyOf(process, local), key);
   }
 
-  /** The key of the chart's state. It leaves out faults and clocks, so what is learned applies with all of them. */
+  /**
+   * The key of the chart's state in a local state. It leaves out faults and clocks, so what is
+   * learned about a message applies whatever they are.
+   */
   #keyOf(process: number, local: number): number {
     return this.#table(process).locals.keyOf(local);
   }
@@ -162,14 +180,18 @@ export class ObsoleteMessages {
     this.follow(dropped.map((earlier) => ({ ...earlier, local: to, after: { earlier, action } })));
   }
 
-  /** Verifies these deliveries, and those in all later local states. */
+  /**
+   * Verifies that dropped messages have no effect in the given local states, or in any local state
+   * that can follow.
+   */
   follow(open: DroppedAt[]): void {
     // The list grows during the loop.
     for (const earlier of open) {
       const { process, local, message } = earlier;
       const { dropped, next } = this.#receivers[process]!;
       const known = (dropped[local] ??= new Map());
-      // An inference goes on after an error, to learn more for the next search.
+      // If obsolete messages are inferred, continue after a wrong drop, to learn more for the next
+      // search.
       if (known.has(message) || (this.wrong && !this.#inference)) continue;
       known.set(message, earlier);
       this.followedCount += 1;
@@ -185,7 +207,10 @@ export class ObsoleteMessages {
     }
   }
 
-  /** With symmetry, the way of a message can pass through other processes, so all of it is marked as live. */
+  /**
+   * Records that a dropped message has an effect, and marks it as live in every state since it was
+   * dropped. Under symmetry, these states can belong to different processes.
+   */
   #refute(wrong: DroppedAt): void {
     this.wrong ??= wrong;
     for (let at: DroppedAt | undefined = wrong; at !== undefined; at = at.after?.earlier) {

@@ -1,8 +1,9 @@
 import { memoize } from '../../base/maps.ts';
 
-/*
- * The getters of a view must be its own, or a spread would leave them out. An object with getters of its own takes as long to
- * make as most properties take to run, so the getters are in a class.
+/**
+ * The getters of a class, as enumerable property descriptors. A view must list its getters as own
+ * properties, or `{ ...view }` would leave them out. But defining getters on each object takes as
+ * long as most properties take to run, so a class defines them.
  */
 
 const gettersOf = memoize((prototype: object): ReadonlyMap<string | symbol, PropertyDescriptor> => {
@@ -27,12 +28,18 @@ function refuseChange(_: object, key: string | symbol): never {
   throw new TypeError(`Cannot change the read only property '${String(key)}' of a view`);
 }
 
-/** A read-only proxy that lists the getters of an object's class as its own. It is quick to make. */
+/**
+ * A read-only proxy that lists the getters of an object's class as own properties. It is fast to
+ * create, but slow to read.
+ */
 export function listingGetters<Value extends object>(object: Value): Value {
   return new Proxy<Value>(object, asOwn);
 }
 
-/** Gives an object the getters of its class as its own, and freezes it. It is quick to read. */
+/**
+ * Copies the getters of an object's class onto the object, and freezes it. The result is slow to
+ * create, but fast to read.
+ */
 export function withOwnGetters<Value extends object>(object: Value): Value {
   for (const [key, getter] of gettersFor(object)) Object.defineProperty(object, key, getter);
   return Object.freeze(object);

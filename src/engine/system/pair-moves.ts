@@ -4,31 +4,36 @@ import type { ProcessSteps } from './process-steps.ts';
 import type { Effect, Move } from './slot-tables.ts';
 import type { Pair, StateSlots } from './state-slots.ts';
 
-/** A move of a process from one local state, whatever else is in its inbox. */
+/**
+ * A move of a process from one local state, in a form that doesn't depend on the rest of its inbox.
+ */
 interface LocalMove {
   /** The next local state. */
   readonly next: number;
-  /** Whether the inbox stays as it is, or loses or gains the item that the move is about. */
+  /**
+   * Whether the move leaves the inbox unchanged, removes its message, or adds a copy of its
+   * message.
+   */
   readonly inbox: 'stays' | 'loses' | 'gains';
   readonly action: number;
   readonly effects: readonly Effect[];
 }
 
-/** Stands for the moves of a process that need no message. */
+/** The cache key for the moves of a process that need no message. */
 const noItem = -1;
 
 /**
  * Finds the moves of a process and its inbox.
  *
- * Most local states occur with many inboxes. Therefore, the moves of each item, and those that need
- * no message, are found once per local state. For each inbox, only the values that they lead to are
- * looked up.
+ * Most local states occur with many inboxes. So the moves for each message, and the moves that need
+ * no message, are computed once per local state. For each further inbox, only the resulting slot
+ * values are looked up.
  */
 export class PairMoves {
   readonly #stateSlots: StateSlots;
   readonly #inbox: InboxMoves;
   readonly #process: ProcessMoves;
-  /** For each process and local state, the moves by item. */
+  /** For each process and local state, the cached moves for each message. */
   readonly #known: readonly Map<number, readonly LocalMove[]>[][];
 
   constructor(steps: ProcessSteps) {
@@ -39,8 +44,8 @@ export class PairMoves {
   }
 
   /**
-   * The moves of the process at `index` when its slot has this value: those of each message, then
-   * the others.
+   * The moves of the process at `index` when its slot has this value: first those for each message
+   * in its inbox, then those that need no message.
    */
   moves(index: number, value: number): readonly Move[] {
     const { messageTable, inboxes } = this.#stateSlots;
@@ -48,7 +53,7 @@ export class PairMoves {
     const found: Move[] = [];
     let last = -1;
     for (const item of inboxes.items(pair.inbox)) {
-      // Items of the same message are adjacent and count as one choice: the item that is due first.
+      // Copies of a message are adjacent in the inbox. Only the copy that is due first gets moves.
       const message = messageTable.messageOf(item);
       if (message !== last) this.#addMoves(found, index, pair, item);
       last = message;
@@ -58,7 +63,8 @@ export class PairMoves {
   }
 
   #addMoves(found: Move[], index: number, pair: Pair, item: number): void {
-    // Only one value has this local state and the empty inbox. A process without messages has no other values.
+    // Don't cache moves for the empty inbox. A process that gets no messages has each local state
+    // only once.
     if (pair.inbox === 0) {
       for (const move of this.#find(index, pair, item))
         found.push(this.#reduced(index, pair, move));
@@ -70,7 +76,8 @@ export class PairMoves {
     if (known === undefined) {
       const moves = this.#find(index, pair, item);
       for (const move of moves) found.push(this.#reduced(index, pair, move));
-      // An accurate timeout depends on the messages in the inbox.
+      // An accurate timeout depends on the whole inbox, so its moves can't be cached by local
+      // state.
       const { time, network } = this.#stateSlots.model;
       const isOfMany = item === noItem || network.delivery === 'keeps';
       if (isOfMany && time.timeouts === 'accurate') return;
@@ -86,7 +93,10 @@ export class PairMoves {
     }
   }
 
-  /** The move without the messages that it makes obsolete or surplus, if they are dropped. */
+  /**
+   * Removes obsolete messages and surplus copies from the inbox that a move leads to, if the search
+   * drops them.
+   */
   #reduced(index: number, before: Pair, move: Move): Move {
     const { obsolete, inboxes } = this.#stateSlots;
     if (obsolete === undefined && inboxes.copiesMax === Infinity) return move;

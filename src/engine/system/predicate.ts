@@ -19,7 +19,7 @@ import { viewOf } from './view.ts';
 import type { Seen } from './questions.ts';
 import { HorizonNeeded, missingClocks } from './time/horizon.ts';
 
-/** What a compiled function has learned. */
+/** The decision tree that caches the results of a compiled predicate. */
 export interface Learned {
   readonly tree: DecisionTree;
 }
@@ -81,7 +81,10 @@ function requireFunction(name: string, predicate: unknown): void {
   );
 }
 
-/** Calls the author's function with the views that it needs: 0 is the only state, or the one before a step. */
+/**
+ * Calls the user's function with the views that it needs. Side 0 is the only state or the state
+ * before a step, and side 1 is the state after it.
+ */
 type Call = (view: (side: 0 | 1) => View) => boolean | number;
 
 /** Runs a predicate on single states or steps, with the same checks as a compiled one. */
@@ -100,46 +103,58 @@ function compile(
   return new DecisionTree(() => system.layout, asked.examine, asked.run);
 }
 
-/** A run joins the sample whenever their number has grown by this factor: the first 500, and 3,800 more up to a million. */
+/**
+ * An evaluation is added to the sample whenever the number of evaluations has grown by this factor.
+ * That keeps the first 500, and 3,800 more up to a million.
+ */
 const sampleFactor = 1.002;
-/** A prime above the number of kept runs. Its multiples visit each of them once, in a scattered order. */
+/**
+ * A prime that exceeds the size of the sample. Stepping through the sample by this stride visits
+ * each entry once, in a scattered order.
+ */
 const stride = 7_919;
-/** `watchRuns` pauses after this many. */
+/** `watchRuns` pauses after this many evaluations. */
 const runsPerSlice = 1_000;
 
 type Hooks = Partial<Pick<Seen, 'ask' | 'count' | 'tally' | 'processView' | 'constants'>> & {
   readonly wrap?: (view: View) => View;
 };
 
-/** A result of a property, and the states that it was asked about. */
+/** A result of a property, and the states on which it was evaluated. */
 interface Answered {
   readonly states: readonly Int32Array[];
   readonly result: boolean | number;
 }
 
 /**
- * Asks a property about states.
+ * Evaluates a property, and verifies that its results can be cached.
  *
- * A result stands for all states with the same answers to the property's questions, see {@link DecisionTree}. So it must
- * depend on these alone. The property is therefore asked again: later, when it has been asked about other states, and if
- * it lists keys or entries, with these sorted and in each order that charts have written: see {@link OrderTrials}.
+ * A result is reused for all states in which the property reads the same values: see
+ * {@link DecisionTree}. So it must depend on these values alone. To detect hidden state, the
+ * property is evaluated again later. If it lists keys or entries, it is also evaluated with these
+ * sorted, and in each order that charts have written: see {@link OrderTrials}.
  *
- * It may depend on the order of a Set or a Map. Then the search must not merge states that differ in it.
+ * A property may depend on the order of a Set or a Map. The search then must not merge states that
+ * differ in that order.
  */
 class AskedProperty implements Query {
   readonly asked = new Map<string, SlotQuestion>();
   readonly name: string;
   directRunCount = 0;
   /**
-   * Many constraints only count the messages in flight, so that one run stands for all states with as many. After the first run
-   * that reads a message, they get ordinary lists, which are quicker to make.
+   * Whether the property only counts messages in flight, as many constraints do. One evaluation
+   * then covers all states with the same count. Once the property has read a message, it gets
+   * ordinary lists, which are faster to create.
    */
   messageUse: 'counts' | 'has just read' | 'reads' = 'reads';
   readonly #stateSlots: StateSlots;
   readonly #call: Call;
   readonly #type: 'boolean' | 'number';
   readonly #answered: Answered[] = [];
-  /** Of the runs that have read objects: those that asked a new question, and a sample of the others. */
+  /**
+   * The states of evaluations that have read objects. `#novel` has those in which the property read
+   * something new, and `#sample` has a sample of the others.
+   */
   readonly #novel: Answered['states'][] = [];
   readonly #sample: Answered['states'][] = [];
   #objectRuns = 0;
@@ -161,16 +176,22 @@ class AskedProperty implements Query {
   #reordered:
     | { readonly states: Answered['states']; readonly constants: ConstantsAs | undefined }
     | undefined;
-  /** The slots whose merged forms it can tell apart: by the order of a Set or a Map, or by a constant. */
+  /**
+   * The slots whose merged states the property can distinguish, by the order of a Set or a Map, or
+   * by the identity of a constant.
+   */
   readonly #toldApart = new Set<number>();
-  /** The slots from which it has read a Set or a Map with several entries, since it was last examined. */
+  /** The slots from which the current evaluation has read a Set or a Map with several entries. */
   readonly #withEntries = new Set<number>();
-  /** The direct runs that have read data with an order, and how many of them were watched since. */
+  /**
+   * The evaluations that bypassed the decision tree and read ordered data. `#watchedCount` of them
+   * have since been repeated by {@link watchRuns}.
+   */
   readonly #unwatched = new Runs();
   #watchedCount = 0;
   #keptViews: KeptViews | undefined;
   #count = 0;
-  /** The count when the property was last asked about all earlier states again. */
+  /** The number of evaluations at the time of the last call of {@link askAgain}. */
   #countAsked = 0;
 
   constructor(name: string, stateSlots: StateSlots, call: Call, type: 'boolean' | 'number') {
@@ -191,7 +212,8 @@ class AskedProperty implements Query {
     const { hasOrder } = this.#stateSlots.propertyValues;
     const seesOrder = hasOrder && this.#noteListed(answered, this.#isOften);
     if (!hasOrder && this.#isOften) this.#requireSame(answered, ['written']);
-    // Another order may change the result of a test here, and that of the property only in another state.
+    // Another order of keys may change a test of one process here, but the property's result only
+    // in another state. So the tests can't be cached separately.
     if (seesOrder || this.#withEntries.size > 0) tally?.giveUp();
     const result = this.#final(answered, { ask: report });
     if (this.messageUse === 'has just read') {
@@ -202,8 +224,9 @@ class AskedProperty implements Query {
   };
 
   /**
-   * Like {@link examine}, for a caller that needn't know which questions this run asks: it reports only the new ones. Whose
-   * order the property sees is found out later, if any data turns out to have several orders: see {@link watchRuns}.
+   * Like {@link examine}, but faster, because it only reports reads that no earlier evaluation has
+   * made. It doesn't check whether the property depends on the order of keys. {@link watchRuns}
+   * does that later, if any data turns out to have several orders.
    *
    * @param ask - Must be the same function each time.
    */
@@ -223,17 +246,18 @@ class AskedProperty implements Query {
     };
   }
 
-  /** Whether the property is asked again about the present states. */
+  /** Whether the current evaluation is one of those that are repeated, to detect hidden state. */
   get #isOften(): boolean {
     return isRechecked(this.#count);
   }
 
-  /** Asks the property about new states for the first time. */
+  /** Evaluates the property on new states, before any repetition. */
   #first(states: Answered['states'], hooks: Hooks): Answered {
     const probed = this.#stateSlots.probes?.property(this, states, (ask) =>
       this.#result(states, 'written', { ask }),
     );
-    // The probes vouch only for this combination of answers.
+    // The tests of aging only cover this combination of values, so tests of single processes can't
+    // be cached separately.
     if (probed !== undefined && probed.length > 0) hooks.tally?.giveUp();
     this.#stateSlots.propertyValues.hasOrder = false;
     if (this.#withEntries.size > 0) this.#withEntries.clear();
@@ -258,7 +282,10 @@ class AskedProperty implements Query {
     }
   }
 
-  /** The result that counts. */
+  /**
+   * The result to report for an evaluation, after the check of the order of Sets and Maps. It
+   * sometimes repeats an earlier evaluation, to detect hidden state.
+   */
   #final(answered: Answered, { ask, processView }: Hooks & Pick<Seen, 'ask'>): boolean | number {
     const final =
       this.#withEntries.size > 0 ? this.#withEntryOrder(answered, ask) : answered.result;
@@ -284,12 +311,16 @@ class AskedProperty implements Query {
     }
   }
 
-  /** Finds out whose order the property sees. If it sees any, returns true, and keeps its states for {@link compareForms}. */
+  /**
+   * Repeats an evaluation to find the records, Sets and Maps whose order the property sees. If
+   * there are any, it keeps the states for {@link compareForms} and returns true.
+   */
   #noteListed(answered: Answered, isOften: boolean): boolean {
     const orders = this.#orders;
     let order = new Reordering({ isEager: orders.isEager });
     if (this.#resultIfAny(answered.states, order) !== answered.result) {
-      // Either it has hidden state, or it notices proxies, as `structuredClone` does.
+      // The result has changed, so the property either has hidden state or notices proxies, as
+      // `structuredClone` does.
       this.#requireSame(answered, ['written']);
       orders.isEager = true;
       order = new Reordering({ isEager: true });
@@ -297,18 +328,22 @@ class AskedProperty implements Query {
     }
     if (order.listed.size === 0) return false;
     orders.add(answered.states, order.listed);
-    // This only reports a mistake early, also in a walk.
+    // Try sorted keys now, to report a dependence on their order early, and also in random walks.
     if (isOften && orders.listsKeys)
       this.#requireSame(answered, ['keys ascending', 'keys descending']);
     return true;
   }
 
-  /** The result of a property that has read Sets or Maps. Notes if their order makes a difference. */
+  /**
+   * The result of a property that has read Sets or Maps. If their order changes the result, records
+   * that the states that contain them must not be merged.
+   */
   #withEntryOrder({ states, result }: Answered, report: Seen['ask']): boolean | number {
     const ascending = this.#resultIfAny(states, 'entries ascending');
     const descending = this.#resultIfAny(states, 'entries descending');
     if (ascending === result && descending === result) return result;
-    // Equal Sets in two orders are two objects. A property that only compares them with `===` gets one.
+    // Equal Sets in different orders are different objects. If the property only compares them with
+    // `===`, use the result for sorted Sets, which are one object.
     const isAlike = ascending !== undefined && ascending === descending;
     const separate = new Reordering({ base: 'entries ascending', isSeparate: true, isEager: true });
     if (isAlike && this.#resultIfAny(states, separate) === result) {
@@ -318,7 +353,10 @@ class AskedProperty implements Query {
     return result;
   }
 
-  /** The result, or undefined for an error: the property may look for an entry or an equal value, and not find it. */
+  /**
+   * The property's result, or undefined if it throws. With reordered data, it may look for an entry
+   * or an identical object and not find it.
+   */
   #resultIfAny(states: Answered['states'], order: KeyOrder): boolean | number | undefined {
     try {
       return this.#result(states, order);
@@ -383,7 +421,10 @@ class AskedProperty implements Query {
     }
   }
 
-  /** The result of the property, with the constants shown as {@link ConstantTrials} chooses. */
+  /**
+   * Evaluates the property. {@link ConstantTrials} chooses which constants it gets as the original
+   * objects and which as copies.
+   */
   #result(states: readonly Int32Array[], order: KeyOrder, hooks: Hooks = {}): boolean | number {
     if (order !== 'written')
       return this.#runOnce(states, order, {
@@ -410,7 +451,10 @@ class AskedProperty implements Query {
     return exact;
   }
 
-  /** A constant has only its own order. So other orders are tried on copies, unless the property needs the constants. */
+  /**
+   * How to pass constants to the property while trying other orders of keys. A constant can't be
+   * reordered, so the property gets copies, unless it depends on the identity of the constants.
+   */
   #constantsToReorder(states: readonly Int32Array[]): ConstantsAs | undefined {
     if (!this.#readsConstants) return undefined;
     if (this.#reordered?.states !== states) {
@@ -517,7 +561,8 @@ function withoutDate<Result>(ask: () => Result): Result {
 /**
  * Runs the code of a property.
  *
- * @throws FaultlineError with the name of the property, `FL302` for an error of its own.
+ * @throws FaultlineError with the name of the property, and the code `FL302` if the property itself
+ * throws.
  */
 export function askProperty<Result>(name: string, ask: () => Result): Result {
   try {

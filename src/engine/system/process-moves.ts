@@ -77,7 +77,10 @@ export class ProcessMoves {
     return moves;
   }
 
-  /** Adds the moves for the stimuli and answers that the chart doesn't ignore. */
+  /**
+   * Adds a move for each stimulus, and each answer of an invoked actor, that the chart doesn't
+   * ignore.
+   */
   #addOffers(moves: Move[], index: number, { local, inbox }: Pair): void {
     const table = this.#steps.table(index);
     for (const trigger of table.offersIn(local)) {
@@ -89,7 +92,10 @@ export class ProcessMoves {
     }
   }
 
-  /** The effects of a step on the budgets for work. A step that changes nothing is free, so that it remains such a step. */
+  /**
+   * The effects of a step on the work budgets. A step that changes nothing spends nothing, so that
+   * it remains a stuttering step.
+   */
   #spending(step: Omit<ProcessStep, 'inbox'>): readonly Effect[] | undefined {
     const { index, local, outcome, action } = step;
     const { stateSlots, actions } = this.#steps;

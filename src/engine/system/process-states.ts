@@ -10,16 +10,19 @@ import { Interner } from './slot-tables.ts';
 export interface ProcessCondition {
   readonly paused: boolean;
   readonly clock: Clock;
-  /** The index of the input with which it restarts. 0 if it can't crash. */
+  /** The index of the input with which the process restarts. 0 if it can't crash. */
   readonly input: number;
   /** The indices of the processes whose messages a partition blocks, ascending. */
   readonly blockedSenders: readonly number[];
   /**
-   * For each running timer, the processes that have crashed, or missed or lost a message, since it was started:
-   * see `accurateTimeout`. Empty if there are none.
+   * For each running timer, the processes that have crashed, or missed or lost a message, since the
+   * timer started: see `accurateTimeout`. Empty if there are none.
    */
   readonly suspects: readonly (readonly number[])[];
-  /** Whose heartbeats it misses, if its role has `failures` that await processes. */
+  /**
+   * The processes whose heartbeats this process doesn't get. Only tracked if its role has session
+   * timers.
+   */
   readonly silence: Silence;
 }
 
@@ -45,10 +48,10 @@ interface Wake extends Start {
   readonly recovered: Readonly<Record<string, unknown>>;
 }
 
-/** The suspects of a process that has none. */
+/** The value of `suspects` for a process that suspects no other. */
 export const noSuspects: ProcessCondition['suspects'] = [];
 
-/** The condition without faults and clocks. */
+/** The {@link ProcessCondition} of a process without active faults or a running clock. */
 export const healthy: ProcessCondition = {
   input: 0,
   paused: false,
@@ -58,18 +61,24 @@ export const healthy: ProcessCondition = {
   silence: noSilence,
 };
 
-/** About what a condition and its text take. */
+/** The approximate memory for one `ProcessCondition` and its text key. */
 const conditionBytes = 300;
 
-/** Numbers the local states of one process from 0: a state of its chart with a condition, or what a crash has left. */
+/**
+ * Numbers the local states of one process from 0. A local state is a {@link ProcessCondition}
+ * together with a state of the chart or, after a crash, with the durable context.
+ */
 export class ProcessStates {
   readonly #states: ChartStates;
   /** For each local state, the number of the chart's state, or -1 if the process is down. */
   readonly #chartStates = new IntList();
   readonly #conditions: ProcessCondition[] = [];
-  /** By the number of a chart's state, one more than that of the healthy process. */
+  /**
+   * For each chart state, the number of the local state without faults or a clock, plus one. 0 if
+   * there is none.
+   */
   readonly #healthy = new IntList();
-  /** The numbers of all others, by a text. */
+  /** The numbers of the local states with a fault or a clock, by text key. */
   readonly #others = new Interner<string, number>();
   readonly #down = new Map<number, ProcessState>();
 
@@ -91,7 +100,6 @@ export class ProcessStates {
     return this.#down.values();
   }
 
-  /** The local state with a number. */
   at(local: number): ProcessState {
     const state = this.#chartStates.at(local);
     return state < 0
@@ -120,7 +128,7 @@ export class ProcessStates {
     return state < 0 ? this.at(local).state.key : this.#states.keyAt(state);
   }
 
-  /** See {@link ChartStates.placesAt}. */
+  /** The active states of the chart in a local state, without rebuilding its context. */
   placesOf(local: number): ChartPlaces {
     const state = this.#chartStates.at(local);
     return state < 0 ? this.at(local).state.snapshot : this.#states.placesAt(state);
@@ -165,7 +173,10 @@ export class ProcessStates {
   }
 }
 
-/** A process that is up. The objects of its chart's state are made only if it is asked for. */
+/**
+ * The state of a process that is up. The objects of its chart's state are only rebuilt when `state`
+ * is read.
+ */
 class Running implements ProcessState {
   readonly alive = true;
   readonly wake = undefined;
@@ -205,7 +216,7 @@ function upText(state: number, condition: ProcessCondition): string {
   return `up ${state}${conditionText(condition)}`;
 }
 
-/** Empty when no fault is active and no clock runs. */
+/** A text key for a process's faults and clock. Empty when no fault is active and no clock runs. */
 function conditionText(condition: ProcessCondition): string {
   const { paused, clock, blockedSenders, input, suspects, silence } = condition;
   const time = clockText(clock);

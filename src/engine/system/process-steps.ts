@@ -69,7 +69,6 @@ export class ProcessSteps {
     this.actions = actions;
   }
 
-  /** The table of a process. */
   table(index: number): ProcessTable {
     return this.stateSlots.processes[index] as ProcessTable;
   }
@@ -98,15 +97,17 @@ export class ProcessSteps {
     try {
       return table.take(local, trigger);
     } catch (error) {
-      // A ready-made server says what is wrong with a request, but not who has sent it.
+      // The error of a ready-made server says what is wrong with a request. Add the step, which
+      // names the sender.
       if (table.declaration.server === undefined) throw error;
       throw inStep(error, labelOf(table.actionOn(trigger)), ['FL203']);
     }
   }
 
   /**
-   * The moves in which a process handles a message. If a list in it arrives in any order, orders with the same result
-   * count as one, so a receiver that sorts the list has a single move.
+   * The moves in which a process handles a message. If the message has an `anyOrder` list, there is
+   * one move for each order with a distinct result. So a receiver that sorts the list has a single
+   * move.
    *
    * @param waits - Whether the message stays in flight while the receiver would ignore it.
    */
@@ -146,8 +147,8 @@ export class ProcessSteps {
   }
 
   /**
-   * The effects of the messages that a step sends. The trace of an error ends before the step that sends a wrong
-   * message, so the error names that step.
+   * The effects of the messages that a step sends. If a message is invalid, the error names the
+   * step, because the error's trace ends before it.
    *
    * @param action - Undefined for the first step of the process.
    */
@@ -163,7 +164,10 @@ export class ProcessSteps {
     }
   }
 
-  /** The actions of the timers and actors that a step restarts: they run before and after it, but start anew. */
+  /**
+   * The action numbers for the timers and invoked actors that a step restarts. They are running
+   * both before and after the step, so the states don't show the restart.
+   */
   #restartedBy({ index, local, outcome, action }: ProcessStep): readonly number[] {
     const { timersBefore, actorsStarted } = outcome.step;
     if (timersBefore.length === 0 && actorsStarted.length === 0) return noActions;
@@ -248,8 +252,9 @@ export class ProcessSteps {
   }
 
   /**
-   * The first steps that a process can take: the whole one, and those that a crash interrupts. A step that emits nothing
-   * isn't interrupted, because the process would only seem to start later.
+   * The first steps that a process can take: the complete step, and each way in which a crash can
+   * interrupt it. A step that emits nothing isn't interrupted, because that would look like a later
+   * start.
    */
   firstSteps(index: number, choice: number, offset: number): readonly [FirstStep, ...FirstStep[]] {
     const { stateSlots } = this;
@@ -297,8 +302,8 @@ export class ProcessSteps {
     return this.#cutsOf(index, outcome.step, written).map((cut) => {
       const hasOldTimers = cut.writes === 0 && storesTimers(table.declaration);
       const down = table.crash(hasOldTimers ? local : outcome.next, cut.written, local);
-      // The crash effects apply even if the process was down before, because its restart has made the channels listen
-      // again.
+      // The crash effects apply even if the interrupted step is a restart, because the restart has
+      // already marked the channels' receiver as running.
       const sends = stateSlots.emissions(index, outcome.step, cut.emitted, (at) =>
         cut.sentIndices.has(at),
       );
@@ -321,9 +326,9 @@ interface CutOff {
   readonly emitted: number;
   /** The messages that were sent, by index among the emissions. */
   readonly sentIndices: ReadonlySet<number>;
-  /** The same messages by position among the messages of the step, counted from 1. */
+  /** The messages that were sent, by position among the step's messages, counted from 1. */
   readonly sent: readonly number[];
-  /** See `CutStep`. */
+  /** The types of the observations that monitors handled before the crash: see `CutStep.heard`. */
   readonly heard?: readonly string[];
 }
 

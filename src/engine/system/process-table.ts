@@ -100,9 +100,12 @@ export class ProcessTable {
   readonly #chartSteps: ChartSteps;
   readonly timers: TimerTable;
   readonly #forms: ProcessForms;
-  /** The next local state for a local state and a trigger, unless it follows from the chart's step: see {@link #isPlain}. */
+  /**
+   * The next local state for a local state and a trigger. Not stored if it follows directly from
+   * the chart's step: see {@link #isPlain}.
+   */
   readonly #outcomes = new PairMap();
-  /** By the index of the input and the offset of the clock. */
+  /** The initial steps, keyed by the index of the input and the offset of the clock. */
   readonly #starts = new Map<string, NumberedStep & { readonly choice: number }>();
   readonly #stimuli: StimulusTable;
   /** The number of stimuli that have been entered into {@link #triggers}. */
@@ -167,12 +170,12 @@ export class ProcessTable {
     return this.#steps.count;
   }
 
-  /** The states of its chart, in each form in which they were found. */
+  /** The states of the process's chart, in each representation in which they were found. */
   get states(): ChartStates {
     return this.#steps.states;
   }
 
-  /** An estimate of the memory for its states and steps, without the table of values. */
+  /** An estimate of the memory for the process's states and steps, without the `ValueTable`. */
   get bytes(): number {
     return (
       this.#steps.bytes +
@@ -222,12 +225,18 @@ export class ProcessTable {
     return this.#stimuli.all;
   }
 
-  /** The stimuli that can arrive in a local state, if it is awake. The chart may ignore them. */
+  /**
+   * The stimuli that can arrive in a local state while the process is up and not paused. The chart
+   * may ignore them.
+   */
   stimuliIn(local: number): readonly Stimulus[] {
     return this.#steps.stimuliIn(this.#chartSteps.chartStateOf(local));
   }
 
-  /** The stimuli and the answers of actors that can arrive in a local state, if it is awake. The chart may ignore them. */
+  /**
+   * The stimuli, and the answers of invoked actors, that can arrive in a local state while the
+   * process is up and not paused. The chart may ignore them.
+   */
   offersIn(local: number): readonly Trigger[] {
     const { answers } = this.local(local).state;
     if (answers.length === 0) return this.stimuliIn(local);
@@ -237,12 +246,15 @@ export class ProcessTable {
     ];
   }
 
-  /** Whether any state found so far runs a timer that is due when it starts. */
+  /** Whether any state found so far has a timer with a delay of 0. */
   get hasInstantTimer(): boolean {
     return this.states.hasInstantTimer;
   }
 
-  /** The type of a stimulus that can send a message to one of these processes again and again, as far as steps are known. */
+  /**
+   * The type of a stimulus that sends a message to one of `receivers` without changing the chart's
+   * state, and so can repeat forever. Only the steps computed so far are considered.
+   */
   endlessStimulus(receivers: readonly string[]): string | undefined {
     const sends = ({ event }: Emission) => 'to' in event && receivers.includes(event.to as string);
     const isEndless = (trigger: Trigger) =>
@@ -253,7 +265,10 @@ export class ProcessTable {
     return this.stimuli.find(isEndless)?.event.type;
   }
 
-  /** The initial step for each input, in the order of the declaration, and those so far in which the clock is off. */
+  /**
+   * The initial step for each input, in declaration order, and the initial steps computed so far
+   * for clocks with an offset.
+   */
   starts(): readonly (NumberedStep & { readonly choice: number })[] {
     this.start(0);
     return [...this.#starts.values()];
@@ -271,7 +286,8 @@ export class ProcessTable {
    */
   start(choice: number, offset = 0): NumberedStep {
     const clock = startClock(this.#model, offset);
-    // The states of all inputs are numbered first, whichever is asked for.
+    // Compute the initial states of all inputs together, so that their numbers don't depend on
+    // which is requested first.
     if (!this.#starts.has(`${choice} ${offset}`)) {
       for (const index of this.declaration.inputs.keys()) {
         const condition = { ...healthy, clock, input: this.#crashes ? index : 0 };
@@ -328,7 +344,10 @@ export class ProcessTable {
     return this.local(local).wake?.readsClock === true || this.#chartSteps.hasClockRead(local);
   }
 
-  /** Whether the steps from a local state change nothing but the chart's state, and `onStep` needn't hear of them. */
+  /**
+   * Whether the steps from a local state change only the chart's state, and no `onStep` listener is
+   * set. These steps take a faster path.
+   */
   #isPlain(local: number): boolean {
     const isTimed = this.#model.time.timeouts === 'timed';
     return this.onStep === undefined && !isTimed && this.locals.isHealthy(local);
@@ -339,7 +358,7 @@ export class ProcessTable {
     return earlierSenderOf(this.declaration, trigger.event) !== undefined;
   }
 
-  /** The trigger of this process with the same data, which is always the same object. */
+  /** Interns a trigger: equal triggers of this process are always the same object. */
   triggerLike(trigger: Trigger): Trigger {
     if (trigger.kind === 'start') return trigger;
     while (trigger.kind === 'event' && this.#stimuliWritten < this.stimuli.length) {
@@ -392,7 +411,10 @@ export class ProcessTable {
     return { all: sessionsIn(this.declaration, state), orphans };
   }
 
-  /** A condition with the orphans after a step from a local state. */
+  /**
+   * A process's condition after a step, with `silence.orphans` updated: the sessions whose client
+   * has restarted.
+   */
   #withOrphans(from: ProcessCondition, local: number, step: LocalStep, trigger?: Trigger) {
     const isEarlier = trigger !== undefined && this.#isFromEarlierLife(trigger);
     if (from.silence.orphans.length === 0 && !isEarlier) return from;
@@ -439,7 +461,7 @@ export class ProcessTable {
     return this.#up(this.#steps.numberOf(state.state), condition);
   }
 
-  /** The local state with another condition, such as after a pause. */
+  /** The number of a local state with some fields changed, such as `paused`. */
   with(local: number, change: Partial<ProcessCondition>): number {
     const before = this.local(local);
     const { wake } = before;
@@ -449,7 +471,10 @@ export class ProcessTable {
     return this.locals.down(this.#forms.diskText(wake.recovered), condition, () => before);
   }
 
-  /** The name under which the states of this process are merged: that of its role. */
+  /**
+   * The process's name in `Merging`, which decides whether its equal states are merged. It is the
+   * name of its role.
+   */
   get owner(): string {
     return this.declaration.role;
   }
@@ -459,7 +484,10 @@ export class ProcessTable {
     return this.#steps.isOutdated;
   }
 
-  /** Whether merged forms differ only in the order of keys, which the process is proved to ignore. */
+  /**
+   * Whether the process's merged states differ only in the order of keys, and its code is proved to
+   * ignore that order.
+   */
   get isMergeProved(): boolean {
     const { chart, inputs, awaits, obsolete, chooseStimuli, policy } = this.declaration;
     const declared = [chart.config, chart.implementations, inputs, awaits, obsolete, chooseStimuli];
@@ -471,17 +499,22 @@ export class ProcessTable {
     );
   }
 
-  /** Whether the search found every state in a single form, so that nothing was merged. */
+  /** Whether each state was found in only one representation, so that nothing was merged. */
   get areSingle(): boolean {
     return this.#forms.areSingle;
   }
 
-  /** The durable parts that crashes have left, in each form in which they were found. */
+  /**
+   * The durable contexts that crashes have left, in each representation in which they were found.
+   */
   get recovered(): readonly Context[] {
     return this.#forms.recovered;
   }
 
-  /** The steps to repeat from each merged form of a state, to verify that all forms behave alike. */
+  /**
+   * The steps to repeat from each representation of a merged state, to verify that all of them
+   * behave alike.
+   */
   trials({ messageTable, emitted }: TrialTables): Generator<Trial> {
     return this.#forms.trials(messageTable, (step) => emitted(this, step));
   }
@@ -505,7 +538,10 @@ export class ProcessTable {
     return this.#outcome(step, condition, state.timers, changes);
   }
 
-  /** Whether a step at the horizon reads the clock, unless the chart ignores its event for good. */
+  /**
+   * Whether the result of a step at the horizon may depend on the time: the step reads the clock,
+   * and the chart takes it now or would take it later.
+   */
   #dependsOnTime(local: number, trigger: Trigger, { taken }: LocalStep): boolean {
     if (!this.readsClock(local, trigger) || !this.isAtHorizon(local)) return false;
     const state = this.#chartSteps.chartStateOf(local);
@@ -516,7 +552,7 @@ export class ProcessTable {
     );
   }
 
-  /** The condition after a step that may have depended on the clock: see `ClockReading.isWatched`. */
+  /** Sets `ClockReading.isWatched` if a step at the horizon has depended on the clock. */
   #watching(from: ProcessCondition, hasDepended: boolean): ProcessCondition {
     const { reading } = from.clock;
     if (!hasDepended || reading!.time !== this.#model.time.horizon) return from;
@@ -530,15 +566,17 @@ export class ProcessTable {
   }
 
   /**
-   * Whether a process at the horizon waits for nothing that time would bring.
+   * Whether more time would change nothing for a process at the horizon: no timer counts down, and
+   * no event that it ignores now would be handled later.
    *
-   * @param waiting - The messages that stay in flight while it ignores them.
+   * @param waiting - The messages that stay in flight while the process ignores them.
    */
   isIndifferentToTime(local: number, waiting: readonly Trigger[]): boolean {
     const { alive, paused, clock } = this.local(local);
     if (clock.reading!.isWatched) return false;
     if (clock.remaining.length > 0) {
-      // Timers stand still if they are failures, or are due in a paused process.
+      // A tick doesn't change every timer: not those that count as failures, nor those that are due
+      // in a paused process.
       const later = this.timers.ticked(local, 1);
       const countsOf = ({ remaining, limits = [] }: Clock) => [...remaining, ...limits];
       if (later < 0 || !areSameItems(countsOf(this.local(later).clock), countsOf(clock)))
@@ -551,7 +589,12 @@ export class ProcessTable {
     });
   }
 
-  /** @param from - The condition before the step, when these timers ran. */
+  /**
+   * The local state that a chart's step leads to.
+   *
+   * @param from - The process's faults and clock before the step.
+   * @param timers - The timers that were running before the step.
+   */
   #outcome(
     step: LocalStep,
     from: ProcessCondition,
@@ -565,7 +608,8 @@ export class ProcessTable {
     }
     const counted = this.#clockAfter(from.clock, timers, changes);
     const stepped = this.timers.afterStep({ clock: counted, silence }, timers, changes);
-    // Heartbeats restart timers without a step, so the order in which steps have started them says nothing.
+    // Heartbeats restart session timers without a step, so the order in which steps started the
+    // timers doesn't determine the order in which they fire.
     const hasTurns =
       stepped.turns.length === 0 || !step.next.timers.some((timer) => this.timers.mayFail(timer));
     const clock = hasTurns ? stepped : { ...stepped, turns: freeClock.turns };
@@ -619,7 +663,7 @@ function idsOf(timers: readonly Timer[]): readonly string[] {
 }
 
 function triggerText(trigger: Trigger): string {
-  // No canonical text begins with a letter.
+  // This key can't collide with the result of `canonical`, which never begins with a letter.
   if (trigger.kind === 'timer' && trigger.now === undefined) return `timer ${trigger.id}`;
   return canonical({ ...trigger }, 'a trigger');
 }

@@ -4,39 +4,56 @@ import type { Asked, Counting, SlotQuestion, Tally } from './decision-tree.ts';
 import type { Showing } from './forms/property-values.ts';
 import type { StateSlots } from './state-slots.ts';
 
-/** The state that a view shows. */
+/** The state behind a view, and the callbacks that record what a property reads from it. */
 export interface Seen extends Showing {
   readonly stateSlots: StateSlots;
   /** The position of the state in a step: 0 before, 1 after. */
   readonly side: 0 | 1;
   slots: Int32Array;
-  /** Called with each question that a property asks. */
+  /** Called for each part of the state that a property reads. */
   readonly ask: (asked: Asked) => void;
-  /** Called with each slot from which it reads a Set or a Map with several entries. */
+  /** Called with each slot from which the property reads a Set or a Map with several entries. */
   readonly onEntries?: (slot: number) => void;
-  /** Whether each key of a context is looked up and reported once only. The state and the order must then stay the same. */
+  /**
+   * Whether each key of a context is looked up and reported only once. The state and the order of
+   * keys must not change while this is true.
+   */
   readsOnce?: boolean;
-  /** If given, a list of messages in flight only asks for their number, until one is read. Then it calls this. */
+  /**
+   * If given, listing the messages in flight only records a read of their number. This function is
+   * called when the property reads one of the messages.
+   */
   readonly onMessageRead?: (() => void) | undefined;
-  /** May answer a call of `view.count`. */
+  /**
+   * Lets a search answer a call of `view.count` directly. It returns undefined to have each process
+   * tested.
+   */
   readonly count?: ((counting: Counting) => number | undefined) | undefined;
   /** Runs the tests that `view.count`, `every`, `some` and `filter` apply to processes. */
   readonly tally?: Tally | undefined;
-  /** Gives the views of processes. Default: new ones. */
+  /**
+   * Supplies the view of a process, for example from a cache. By default, a new view is created.
+   */
   readonly processView?: ((seen: Seen, slot: number) => ProcessView) | undefined;
 }
 
-/** A question about the value of a slot, whose answer is data. */
+/**
+ * Something that a property reads from a slot of the state, whose value is numbered in
+ * `PropertyValues`.
+ */
 export interface DataQuestion extends SlotQuestion {
-  /** The number of the data in `PropertyValues`. */
+  /** For a value of the slot, the number in `PropertyValues` of the data that is read. */
   readonly numberFor: (value: number) => number;
-  /** The question about the state before a step, and about the one after it. */
+  /** This read from the state before a step, and from the state after it. */
   readonly asked: readonly [Asked, Asked];
-  /** Their names as places in a step: see `Reordering`. */
+  /**
+   * Names for the place that is read, in the states before and after a step. `Reordering` uses them
+   * to tell equal values apart.
+   */
   readonly sources: readonly [string, string];
 }
 
-/** The question with a name, which is always the same object. */
+/** Interns a read from a slot: calls with the same slot and name return the same object. */
 export function question(
   stateSlots: StateSlots,
   slot: number,
@@ -59,7 +76,7 @@ export function question(
   return made;
 }
 
-/** Reports a question and answers it for the current state. */
+/** Records that a property reads something, and returns its value in the current state. */
 export function answered(seen: Seen, asked: DataQuestion): unknown {
   const number = numberAsked(seen, asked);
   return seen.stateSlots.propertyValues.show(number, asked.sources[seen.side], seen);
@@ -73,7 +90,10 @@ export function numberAsked(seen: Seen, { asked, slot, numberFor }: DataQuestion
   return number;
 }
 
-/** Records whether the data that a property reads from a slot can have another order. */
+/**
+ * Records whether the data that a property reads from a slot has keys or entries that could be in
+ * another order.
+ */
 export function noteRead({ stateSlots, onEntries }: Seen, slot: number, number: number): void {
   if (number < 0) return;
   stateSlots.propertyValues.note(number);

@@ -7,7 +7,7 @@ import type { Recurrence } from '../explore/transition-system.ts';
 export interface KnownRun {
   readonly slot: number;
   readonly value: number;
-  /** Its start in the arena. */
+  /** The position of these moves in the `Arena`. */
   readonly run: number;
 }
 
@@ -20,11 +20,15 @@ export interface KnownTables {
 }
 
 /**
- * Finds out from the tables which steps may be on a cycle of the state graph.
+ * Finds the steps that may be on a cycle of the state graph, using only the tables of moves.
  *
- * A cycle returns every slot to its value. So each change of a slot is on a cycle of that slot's values. Moves with
- * another change are removed. Then their changes of other slots are missing there, which may leave more changes without
- * a way back, and so on.
+ * A cycle returns every slot to its value. So each change of a slot must lie on a cycle in the
+ * graph of that slot's values, and moves with any other change are removed. That also removes their
+ * changes of other slots, which may break more cycles. This repeats until nothing changes.
+ *
+ * A cycle returns every slot to its value. So each change of a slot is on a cycle of that slot's
+ * values. Moves with another change are removed. Then their changes of other slots are missing
+ * there, which may leave more changes without a way back, and so on.
  *
  * Cost: one pass over the tables per round. Few rounds are needed.
  */
@@ -41,7 +45,10 @@ export function recurrenceIn(known: KnownTables): Recurrence {
   return { actions, components: shared };
 }
 
-/** A move: a step of its own slot between two numbered values, and operators that change other slots. */
+/**
+ * A move as a change of its own slot from one value to another, and the operators that it applies
+ * to other slots.
+ */
 interface KnownMove {
   readonly action: number;
   readonly from: number;
@@ -49,14 +56,20 @@ interface KnownMove {
   readonly effects: readonly OperatorSteps[];
 }
 
-/** The known steps of an operator between numbered values of its slot: each value is followed by the result. */
+/**
+ * The known results of an operator, as a flat list of pairs: a slot value, then the value that it
+ * becomes.
+ */
 interface OperatorSteps {
   readonly steps: Int32Array;
-  /** The round in which a move used the operator last. */
+  /** The last round in which some move used the operator. */
   usedIn: number;
 }
 
-/** The changes of slots that may be on cycles. Slot values are numbered over all slots. */
+/**
+ * The graph of the changes of slot values that may be on cycles. Its nodes are the values of all
+ * slots, numbered consecutively.
+ */
 class Changes {
   moves: KnownMove[] = [];
   readonly #valueCount: number;
@@ -96,7 +109,10 @@ class Changes {
     return finish(strongComponents(this.#edges()));
   }
 
-  /** Removes the moves with a change that leaves a component. Returns whether there were any. */
+  /**
+   * Removes the moves that change a slot value to one in another strongly connected component.
+   * Returns whether it has removed any.
+   */
   removeOthers(components: Int32Array): boolean {
     const { length } = this.moves;
     const canRecur = new Map<OperatorSteps, boolean>();

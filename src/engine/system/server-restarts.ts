@@ -13,7 +13,10 @@ export function cutsSteps({ faults }: Pick<Model, 'faults'>, { server }: Server)
   return faults.crash?.cutsBroadcast === true && server?.connection === undefined;
 }
 
-/** Whether each step writes everything at once, before it emits anything. The order of the chart's actions doesn't count. */
+/**
+ * Whether each step of a server commits all its writes at once, before it emits anything, whatever
+ * the order of the chart's actions.
+ */
 export function commitsFirst({ server }: Server): boolean {
   return server !== undefined && server.repliesEarly !== true;
 }
@@ -23,12 +26,18 @@ export function storesTimers({ server }: Server): boolean {
   return server?.storesTimers === true;
 }
 
-/** Whether a step stores when a timer is due. That is a write, even if the durable context stays the same. */
+/**
+ * Whether a step starts a timer that the server stores. That counts as a write, even if the durable
+ * context stays the same.
+ */
 export function writesTimer(process: Server, { timersStarted }: LocalStep): boolean {
   return storesTimers(process) && timersStarted.length > 0;
 }
 
-/** The timers of a restart, if those with these IDs have kept running. */
+/**
+ * Adjusts the timer changes of a restart: the timers whose IDs are in `stored` have kept running,
+ * so the restart doesn't start them.
+ */
 export function withStoredTimers(
   { next, timersStarted }: TimerChanges,
   stored: readonly string[],

@@ -1,6 +1,7 @@
 /**
- * Which sessions have lost their heartbeats for good. A session is a timer among a role's `failures` that awaits a
- * process. The heartbeats come from one life of that process, so they end with its crash, even if it restarts.
+ * Tracks the *orphans*: sessions whose client has restarted, and which will never get another
+ * heartbeat. A session is a timer that a role lists among its `failures` and that awaits a process,
+ * its client.
  */
 import { memoize } from '../../base/maps.ts';
 import { isMarkedBy } from '../../protocol/late-requests.ts';
@@ -22,9 +23,10 @@ export interface Sessions {
 }
 
 /**
- * The orphan that stands for all sessions that a server may still start for a restarted client, for example when a lock
- * passes to a waiter. It lasts until the server handles a message from the client's new life, or from a process that has
- * got one: see {@link withRelay}.
+ * A placeholder for all sessions that a server may still start for a client's requests from before
+ * its restart, for example when a lock passes to a waiter. It lasts until the server handles a
+ * message that the client has sent since the restart, or a message from a process that has got one:
+ * see {@link withRelay}.
  */
 export function laterSessionsOf(client: ProcessId): SessionTimer {
   return { id: '', client };
@@ -36,7 +38,10 @@ export function serversBehindRelays({ processes, faults }: Model): readonly Proc
   return processes.filter((one) => needsMarks(one) && !hasEarlierRules(one));
 }
 
-/** The orphans of a server after one process has sent a message to another, which may now speak for a restarted client. */
+/**
+ * Updates a server's orphaned sessions when `from` sends a message to `to`. If `from` is a
+ * restarted client or has heard from one, `to` may now forward requests for that client.
+ */
 export function withRelay(
   orphans: readonly SessionTimer[],
   from: ProcessId,
@@ -48,7 +53,10 @@ export function withRelay(
   return relays.length === 0 ? orphans : sortedSessions([...orphans, ...relays]);
 }
 
-/** The orphans after the restart of a client, whose new life has no relays yet. */
+/**
+ * Adds the sessions that a client's restart has orphaned. It forgets which processes had heard from
+ * the client before this restart.
+ */
 export function withAbandoned(
   orphans: readonly SessionTimer[],
   client: ProcessId,
@@ -66,8 +74,8 @@ export function hasSessions({ failures = [], awaits }: ProcessDeclaration): bool
 }
 
 /**
- * Whether the restart of another process marks its messages to this one: see `markOf`. A connection needs
- * no marks, because `connectionClosed` follows its earlier messages.
+ * Whether a server needs a mark on messages whose sender has restarted since sending them: see
+ * `markOf`. A connection needs no marks, because `connectionClosed` follows such messages.
  */
 export function needsMarks(server: ProcessDeclaration): boolean {
   return hasSessions(server) && !noticesRestarts(server.server) && !server.revivesSessions;
@@ -94,7 +102,7 @@ function timerName({ chart }: ProcessDeclaration, id: string): string {
   return wordsOf(chart).timerName({ id });
 }
 
-/** The sender of a message, if that has restarted since. */
+/** The sender of a message, if the sender has restarted since sending it. Otherwise undefined. */
 export function earlierSenderOf(
   server: ProcessDeclaration,
   message: TypedEvent | undefined,
@@ -113,8 +121,9 @@ function closes({ server }: ProcessDeclaration, message: TypedEvent | undefined)
 }
 
 /**
- * The orphans after a step. A timer that replaces an orphan's timer is an orphan too, for example after a keep-alive or a
- * restart of the server. So is the timer of a session that a client's earlier life has asked for.
+ * The orphaned sessions (those of restarted clients) after a server's step. A timer that replaces
+ * an orphan's timer is an orphan too, for example after a keep-alive or a restart of the server. So
+ * is a session that a client requested before its restart.
  *
  * @param message - The message that the step handles, if any.
  */
@@ -127,7 +136,8 @@ export function orphansAfter(
   const earlier = earlierSenderOf(server, message);
   const stopped = server.revivesSessions ? [] : all.filter(({ id }) => !timersBefore.includes(id));
   const sender = taken && earlier === undefined ? senderOf(message) : undefined;
-  // A sender with a session of its own speaks for itself.
+  // A sender that has its own session is taken to act for itself, not to forward another client's
+  // request.
   const isClient = all.some(({ client }) => client === sender);
   const heard = orphans.filter(
     ({ client, relay }) =>
@@ -151,7 +161,7 @@ export function orphansAfter(
   return sortedSessions([...unheard, ...sessionsIn(server, next).filter(isOrphan)]);
 }
 
-/** The sessions that become orphans when a client restarts. */
+/** The sessions of a server that lose their heartbeats forever when a client restarts. */
 export function abandonedBy(
   server: ProcessDeclaration,
   state: LocalState,
@@ -161,7 +171,10 @@ export function abandonedBy(
   return needsMarks(server) ? [...own, laterSessionsOf(client)] : own;
 }
 
-/** The orphans of a process that has crashed, given the state in which it would restart. */
+/**
+ * The orphaned sessions (those of restarted clients) of a server that has crashed, given the state
+ * in which it would restart.
+ */
 export function orphansAfterCrash(
   server: ProcessDeclaration,
   before: Sessions,
@@ -170,7 +183,10 @@ export function orphansAfterCrash(
   return orphansAfter(server, before, { next, timersBefore: [], taken: true });
 }
 
-/** The stopped sessions that a new timer continues. Timers that only share a name with `*` are different sessions. */
+/**
+ * The stopped sessions that a newly started timer continues. Two timers that only match the same
+ * `*` pattern are different sessions.
+ */
 function replacedBy(
   server: ProcessDeclaration,
   session: SessionTimer,
@@ -183,7 +199,10 @@ function replacedBy(
   return stopped.filter((one) => one.client === session.client && !isOther(one));
 }
 
-/** Whether an accurate timer suspects a client because the session belongs to its earlier life. */
+/**
+ * Whether an accurate timer suspects a client because the client has restarted since the session
+ * began.
+ */
 export function isAbandoned(
   server: ProcessDeclaration,
   orphans: readonly SessionTimer[],
@@ -192,7 +211,7 @@ export function isAbandoned(
   return !hasEarlierRules(server) && includesSession(orphans, session);
 }
 
-/** Whether a list has a session. */
+/** Whether a list contains a session with the same timer ID and client. */
 export function includesSession(
   sessions: readonly SessionTimer[],
   { id, client }: SessionTimer,
@@ -200,7 +219,7 @@ export function includesSession(
   return sessions.some((one) => one.id === id && one.client === client);
 }
 
-/** Sessions in the order that states use, each once. */
+/** Sorts sessions and removes duplicates, so that equal sets of sessions give equal states. */
 export function sortedSessions(sessions: readonly SessionTimer[]): readonly SessionTimer[] {
   const byText = new Map(
     sessions.map((one) => [JSON.stringify([one.id, one.client, one.relay]), one]),

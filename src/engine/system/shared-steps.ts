@@ -7,7 +7,10 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import type { ChartPart } from '../statechart/parts.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 
-/** The states of kept steps stay objects, so a process with more of them would take much memory. */
+/**
+ * The maximum number of states per process whose steps are cached. These states stay objects, which
+ * takes much memory.
+ */
 const statesMax = 2 ** 12;
 
 const steppers = new WeakMap<ProcessDeclaration, Stepper>();
@@ -17,31 +20,41 @@ export function sharedStepper(process: ProcessDeclaration): Stepper | undefined 
   return steppers.get(process);
 }
 
-/** The table of the shared steps, if all these processes have them. A table would keep the data of the others for nothing. */
+/**
+ * The `ValueTable` of the shared steps, if all these processes share theirs. Otherwise undefined,
+ * because the table would keep the data of the other processes alive for nothing.
+ */
 export function sharedValues(processes: readonly ProcessDeclaration[]): ValueTable | undefined {
   const tables = new Set(processes.map((process) => steppers.get(process)?.values));
   return tables.size === 1 ? [...tables][0] : undefined;
 }
 
 /**
- * Keeps the local steps of processes from one search to the next. Until {@link release}, every model that contains the
- * same declaration of a process, by identity, reuses its steps.
+ * Keeps the local steps of processes from one search to the next. Until {@link release}, every
+ * model that contains the same declaration of a process, by identity, reuses its steps.
  *
- * A step is found by the form of its state, which is all that a chart can observe, so reuse changes no result.
+ * A step is looked up by the exact representation of its state, which covers all that a chart can
+ * observe. So reuse changes no result.
  */
 export class SharedSteps {
   /** The number of steps that XState didn't have to compute again. */
   reused = 0;
-  /** The number of steps that it had to compute. */
+  /** The number of steps that XState had to compute. */
   computed = 0;
-  /** The number of those in which the chart ignored its event. */
+  /** The number of computed steps in which the chart ignored its event. */
   ignored = 0;
   readonly #processes: readonly ProcessDeclaration[];
-  /** The lists of parts that steps have passed, by role. Equal lists are the same object. */
+  /**
+   * For each role, the lists of states and transitions that its steps have visited. Equal lists are
+   * the same object.
+   */
   readonly #passed = new Map<string, Set<readonly ChartPart[]>>();
 
   readonly #stepsMax: number;
-  /** While {@link mark} is in effect: for each step that was kept since, a function that forgets it. */
+  /**
+   * For each step that was cached since the last call of {@link mark}, a function that removes it.
+   * Undefined if no mark is in effect.
+   */
   #undo: (() => void)[] | undefined;
 
   /**
@@ -68,8 +81,9 @@ export class SharedSteps {
   }
 
   /**
-   * Returns a function that forgets all steps and counts from now on. A search that reuses steps counts less work, and would
-   * otherwise depend on the searches before it.
+   * Returns a function that resets the cached steps and the counters to what they are now. A search
+   * that reuses steps counts less work, so without the reset it would depend on the searches before
+   * it.
    */
   mark(): () => void {
     const { reused, computed, ignored } = this;
@@ -97,7 +111,8 @@ export class SharedSteps {
     const cached =
       (take: TakeStep): TakeStep =>
       (from, trigger) => {
-        // Forms have left out something that the chart has turned out to read.
+        // The chart has turned out to read the order in which its states were entered, which the
+        // cache keys leave out.
         if (ignoresOrder !== ignoresEntryOrder(process)) {
           ignoresOrder = !ignoresOrder;
           known.clear();
@@ -137,14 +152,20 @@ interface KnownStep {
   readonly step: LocalStep;
 }
 
-/** The same step from another state of the same form. Tables recognize a step that changes nothing by its objects. */
+/**
+ * Adapts a cached step to another object for the same state. A step that changes nothing must
+ * return that very object, because the tables test for identity.
+ */
 function stepFrom(state: LocalState, { from, step }: KnownStep): LocalStep {
   return step.next === from && from !== state ? { ...step, next: state } : step;
 }
 
 const eventTexts = new WeakMap<Trigger, string>();
 
-/** What identifies a trigger in all searches. Undefined for those whose steps aren't kept. */
+/**
+ * A cache key for a trigger that is the same in all searches. Undefined for triggers whose steps
+ * aren't cached.
+ */
 function keyOf(
   { stimuli, chooseStimuli }: ProcessDeclaration,
   trigger: Trigger,

@@ -27,8 +27,8 @@ const pageBits = 5;
 export type Operator = (value: number) => number;
 
 /**
- * The tables that the search reads: for each slot value, its part of the hash and its run of moves;
- * for each operator, its result for each value of its slot.
+ * The tables that the search reads: for each value of each slot of the state vector, its part of
+ * the hash and its list ("run") of moves; for each operator, its result for each value of its slot.
  *
  * An operator changes one slot. Examples: add a message to an inbox, remove one from a channel,
  * spend a fault budget. Each result is computed once and stored in a page of 32, so memory grows
@@ -36,7 +36,10 @@ export type Operator = (value: number) => number;
  */
 export class SlotTables {
   layout = new Layout([]);
-  /** The kernel reads all arrays. They are replaced when they grow. */
+  /**
+   * The memory that holds all of these arrays, so that the search kernel can read them. An array is
+   * replaced when it grows.
+   */
   readonly memory: KernelMemory;
   /** The start of each slot in `zobrist`, `runs` and `heads`. */
   slotBase: Int32Array;
@@ -46,7 +49,7 @@ export class SlotTables {
    * Source: Zobrist, "A New Hashing Method with Application for Game Playing", 1970.
    */
   zobrist: Int32Array;
-  /** The start of each slot value's run of moves in the arena, or `unknown`. */
+  /** For each slot value, the position of its moves in the `Arena`, or `unknown`. */
   runs: Int32Array;
   /** For each value of a fifo channel, the operator that delivers its head, or `unknown`. */
   heads: Int32Array;
@@ -71,7 +74,7 @@ export class SlotTables {
   #directoryUsed = 0;
   /** The number of pages of each operator in the directory. */
   readonly #pageCounts: number[] = [];
-  /** For each operator, whether a result is `disabled`. */
+  /** For each operator, whether any of its stored results is `disabled`. */
   readonly #disabling: boolean[] = [];
 
   constructor(memory = new KernelMemory()) {
@@ -89,7 +92,8 @@ export class SlotTables {
   }
 
   get bytes(): number {
-    // The directory can outgrow all else, and doubles at once.
+    // The directory counts three times, because it can be the largest table and doubles in one
+    // allocation.
     return 3 * (this.runs.byteLength + this.directory.byteLength) + this.cells.byteLength;
   }
 
@@ -125,7 +129,10 @@ export class SlotTables {
     return operator;
   }
 
-  /** Frees the results of all operators. They are computed again when a step needs them, but no longer tell which steps were taken. */
+  /**
+   * Frees the results of all operators. They are computed again when a step needs them. Afterwards,
+   * the tables no longer show which steps the search has taken.
+   */
   forgetResults(): void {
     this.#pageCounts.fill(0);
     this.cells.fill(unknown);
@@ -133,7 +140,7 @@ export class SlotTables {
     this.#allocateDirectory();
   }
 
-  /** Makes room for a value and all below it. */
+  /** Grows the tables of a slot, so that they cover all values up to this one. */
   require(slot: number, value: number): void {
     if (value < (this.#counts[slot] as number)) return;
     this.#counts[slot] = value + 1;
@@ -393,7 +400,8 @@ export class Layout {
     let most = Math.max(...room);
     let word = -1;
     for (const slot of slots) {
-      // The words up to the last one have fewer free bits than `most`.
+      // The search can start after the previous word, because the words up to it have fewer than
+      // `most` free bits.
       word = room.indexOf(most, word + 1);
       if (word < 0) {
         most = Math.max(...room);
@@ -451,7 +459,10 @@ const noActions: readonly number[] = [];
 export interface Effect {
   readonly slot: number;
   readonly operator: number;
-  /** Only for effects on a process. Undefined if its local state and its inbox depend on each other in the effect. */
+  /**
+   * How an effect on a process splits into independent parts. Undefined for other slots, and if the
+   * changes of the local state and of the inbox depend on each other.
+   */
   readonly parts?: EffectParts | undefined;
 }
 
@@ -460,16 +471,24 @@ export interface Effect {
  * symbolic search is much faster if it can keep these apart.
  */
 export type EffectParts =
-  /** It reads and changes only the local state. */
+  /** The effect reads and changes only the local state. */
   | { readonly kind: 'local' }
-  /** It reads and changes only the messages from one sender. `apply` takes an inbox that holds just these. */
+  /**
+   * The effect reads and changes only the messages from one sender. `apply` takes an inbox that
+   * holds just these messages.
+   */
   | { readonly kind: 'messages'; readonly sender: number; readonly apply: Operator }
-  /** It changes the local state as it does with an empty inbox, and the messages from each sender by `apply`. */
+  /**
+   * The effect changes the local state as it would with an empty inbox, and changes the messages
+   * from each sender with `apply`.
+   */
   | { readonly kind: 'both'; readonly apply: Operator }
-  /** Its move is enabled if one of these lists of other effects is. They exclude each other. */
+  /**
+   * The effect is equivalent to whichever of these mutually exclusive lists of effects is enabled.
+   */
   | { readonly kind: 'either'; readonly alternatives: () => readonly (readonly Effect[])[] };
 
-/** See {@link EffectParts}. */
+/** Marks an effect that reads and changes only the local state of a process, not its inbox. */
 export const onlyLocal: EffectParts = { kind: 'local' };
 
 /** A move of one slot: its new value, the number of its action, and its effects on other slots. */
@@ -486,7 +505,7 @@ export interface Move {
  * of its stuttering steps follow its end.
  */
 export class Arena {
-  /** Replaced when it grows. */
+  /** The encoded moves. The array is replaced when it grows. */
   cells: Int32Array;
   #used = 0;
   readonly #memory: KernelMemory;
@@ -501,11 +520,11 @@ export class Arena {
   }
 
   /**
-   * Adds a run and returns its start.
+   * Stores the moves of one slot value, and returns their position.
    *
-   * @param slot - The slot whose value decides about the run.
+   * @param slot - The slot that the moves belong to.
    * @param stutters - The actions of steps that change nothing. They are counted but not explored.
-   * @param hashChange - How a new value changes the hash.
+   * @param hashChange - How a new value of the slot changes the hash.
    */
   add(
     slot: number,
@@ -531,7 +550,8 @@ export class Arena {
       cells[at + 2] = 2 * effects.length + progress;
       cells[at + 3] = hashChange(own);
       cells[at + 4] = bits;
-      // Moves with effects are judged one by one, because an effect can disable its move.
+      // Set all bits, so that the search examines a move with effects on its own. An effect can
+      // disable its move.
       touches |= progress | (effects.length > 0 ? allBits : bits);
       at += moveLength;
       for (const { slot, operator } of effects) {
@@ -546,7 +566,7 @@ export class Arena {
     return start;
   }
 
-  /** The moves of a run, without its stuttering steps. */
+  /** Decodes the moves at a position of the arena, without the stuttering steps. */
   moves(run: number): readonly Move[] {
     const { cells } = this;
     const end = cells[run] as number;
@@ -561,7 +581,10 @@ export class Arena {
     return found;
   }
 
-  /** Whether a run has a move that makes progress, and that the stored results of its effects enable in a state. */
+  /**
+   * Whether one of the moves at a position makes progress and is known to be enabled in a state.
+   * Uses only results that are already stored.
+   */
   hasProgress(run: number, slots: Int32Array, tables: SlotTables): boolean {
     const { cells } = this;
     for (let at = run + runLength; at < cells[run]!;) {
@@ -578,7 +601,7 @@ export class Arena {
     return false;
   }
 
-  /** The actions of the stuttering steps of a run. */
+  /** The actions of the stuttering steps that are stored with the moves at a position. */
   stutters(run: number): readonly number[] {
     const { cells } = this;
     const count = cells[run + 2]!;
@@ -598,16 +621,17 @@ export class Arena {
   }
 }
 
-/** The number of integers in a run before its moves, and in a move before its effects. */
+/** The number of integers in the header of a list of moves. */
 export const runLength = 4;
-/** See {@link runLength}. */
+/** The number of integers in the header of a move, before its effects. */
 export const moveLength = 5;
 
 const allBits = ~SOURCE_MASK;
 
 /**
- * The bits of the slots that a move reads or changes, for the search to see whether two moves have one in common. Two slots
- * can have the same bit. If one slot is changed twice, the move has all bits, because the second effect depends on the first.
+ * A bit mask of the slots that a move reads or changes, so that the search can tell whether two
+ * moves are independent. Two slots can share a bit. A move that changes one slot twice has all
+ * bits, because its second effect depends on the first.
  */
 function bitsOf(own: number, effects: readonly Effect[]): number {
   let bits = bitOf(own);

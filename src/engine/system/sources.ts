@@ -1,4 +1,7 @@
-/** Connects budgets with steps: which budgets a step spends, and whether the charts have the sources that budgets name. */
+/**
+ * Connects work budgets with steps. A budget limits a *source*, which is a stimulus or a timer.
+ * This file finds the budgets that a step spends, and checks that their sources exist.
+ */
 import { FaultlineError, requireKind } from '../../base/errors.ts';
 import {
   budgetsFrom,
@@ -41,9 +44,11 @@ export function budgetsSpentBy(
 }
 
 /**
- * The model with the budgets that a check applies: those of its protocol, and over them the given ones.
+ * The model with the budgets that a check applies: those of its protocol, overridden by the given
+ * ones.
  *
- * @throws FaultlineError `FL108` for an invalid budget, `FL104` for a role or a source that doesn't exist.
+ * @throws FaultlineError `FL108` for an invalid budget, `FL104` for a role or a source that doesn't
+ * exist.
  */
 export function withBudgets(model: Model, given?: Budgets): Model {
   const read = (budgets: Budgets | undefined) =>
@@ -56,7 +61,10 @@ export function withBudgets(model: Model, given?: Budgets): Model {
   return all.length === 0 ? model : { ...model, budgets: budgetsFrom(all) };
 }
 
-/** A source may only exist with other parameters, as a timer whose delay is a parameter. */
+/**
+ * Whether the role has the stimulus or timer that a budget names, with the current parameters. It
+ * may only exist with others, like a timer whose delay is a parameter.
+ */
 function hasSource({ processes }: Model, { role, name }: SourceBudget): boolean {
   const players = processes.filter((one) => one.role === role);
   return players.some(({ chart }) => {

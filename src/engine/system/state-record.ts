@@ -12,9 +12,9 @@ import { viewOf } from './view.ts';
 
 /** One process in a state record. */
 export interface ProcessRecord {
-  /** The name of the process. */
+  /** The name of the process, such as `participant1`. */
   readonly id: string;
-  /** The name of its role. */
+  /** The name of the process's role, such as `participant`. */
   readonly role: string;
   /** False while the process is down. */
   readonly alive: boolean;
@@ -32,8 +32,9 @@ export interface ProcessRecord {
   /** Present while the process is paused. */
   readonly paused?: true;
   /**
-   * The ticks that its clock has gained since its timers started; negative when it has lost some.
-   * If the model reads the clock, the ticks by which it is ahead of the true time. Omitted when 0.
+   * The ticks that the process's clock has gained since its timers started; negative when it has
+   * lost some. If the model reads the clock, the ticks by which the clock is ahead of the true
+   * time. Omitted when 0.
    */
   readonly ahead?: number;
 }
@@ -58,7 +59,7 @@ export interface StateRecord {
   readonly messages: readonly Envelope[];
   /** The ticks until each message is due. Present only when delays are limited. */
   readonly due?: readonly number[];
-  /** Omitted when the model has no monitors. */
+  /** The state of each monitor. Omitted when the model has no monitors. */
   readonly monitors?: readonly MonitorRecord[];
   /** The active partition as text: see `partitionText`. Omitted when there is none. */
   readonly partition?: string;

@@ -64,7 +64,10 @@ class PairValues {
   readonly locals = { table: new Int32Array(32) };
   readonly inboxes = { table: new Int32Array(32) };
   readonly #values = new PairMap();
-  /** By local state, one more than its value with the empty inbox. A process that gets no messages has no others. */
+  /**
+   * For each local state, the slot value with the empty inbox, plus one. This is a fast path: a
+   * process that gets no messages has no other values.
+   */
   readonly #alone = new IntList();
   #count = 0;
 
@@ -95,38 +98,53 @@ export interface Query {
   readonly name: string;
   /** How often the function has run. */
   readonly runCount: number;
-  /** How many of these runs were direct, without learning a path for a decision tree. */
+  /** How many evaluations bypassed the decision tree that caches the function's results. */
   readonly directRunCount: number;
-  /** Asks about earlier states again. @throws FaultlineError `FL302` for another answer. */
+  /**
+   * Evaluates the function again on earlier states, to detect hidden state.
+   *
+   * @throws FaultlineError `FL302` if a result differs.
+   */
   askAgain(): void;
   /**
-   * Some of its runs that have read objects, to repeat with other views. First come those in which it asked a new question. The rest are spread
-   * over the whole search, in an order that lets a caller stop early.
+   * Some earlier evaluations that read objects, as functions that repeat them with other views.
+   * First come those that read something new. The rest are a sample of the whole search, in a
+   * scattered order, so that a caller can stop early.
    */
   knownCalls(): Iterable<
     (shown: Pick<Seen, 'processView'> & { readonly wrap?: (view: View) => View }) => unknown
   >;
-  /** Repeats one of its runs with other views. Undefined if it has never run. */
+  /** Repeats one earlier evaluation with other views. Undefined if the function has never run. */
   repeatCall(
     shown: Partial<Pick<Seen, 'processView' | 'ask'>> & { readonly wrap?: (view: View) => View },
   ): boolean | number | undefined;
-  /** Whether it has read data in runs that haven't been watched for the orders that they see. */
+  /**
+   * Whether some evaluations have read ordered data, and {@link watchRuns} hasn't repeated them
+   * yet.
+   */
   readonly hasUnwatchedRuns: boolean;
-  /** Repeats these runs, and watches them. */
+  /**
+   * Repeats the evaluations that bypassed the decision tree, to find the records, Sets and Maps
+   * whose order the function sees.
+   */
   watchRuns(): Pausable<void>;
-  /** Whether it has seen the order of keys in a record. */
+  /** Whether the function has seen the order of keys in a record, as with `Object.keys`. */
   readonly listsKeys: boolean;
   /**
-   * Asks it again with the orders in which charts have written the values that it lists, and with the constants of merged forms.
+   * Evaluates the function again with the other representations of merged states: each order in
+   * which charts have written the values that it lists, and each choice of constants.
    *
    * @throws FaultlineError `FL302` if the order of keys in a record changes an answer.
    */
   compareForms(found: FoundOrders, comparesAll: boolean): Pausable<void>;
-  /** How many combinations of these orders it has been asked about. */
+  /**
+   * How many combinations of key orders the function has been evaluated with, and how many there
+   * are.
+   */
   readonly comparison: Comparison;
-  /** The roles and monitors whose states were found in several forms, which it may tell apart. */
+  /** The roles and monitors whose merged states the function may be able to distinguish. */
   ownersToldApart(): readonly string[];
-  /** Every question that the function has asked so far, by key. */
+  /** Everything that the function has read from states so far, by key. */
   readonly asked: ReadonlyMap<string, SlotQuestion>;
 }
 
@@ -137,7 +155,10 @@ export interface ChannelSlot {
   readonly slot: number;
   readonly from: number;
   readonly to: number;
-  /** Its index among the channels from this sender to this receiver. Only a server with streams has several. */
+  /**
+   * The channel's index among those from this sender to this receiver. Only a server with streams
+   * has several.
+   */
   readonly stream: number;
   readonly channel: Channel;
 }
@@ -149,7 +170,10 @@ export interface ChannelSlot {
  * model needs it; one per monitor; one per fifo channel, in the order of first use.
  */
 export class StateSlots {
-  /** Whether a property has read the ticks of a timer, and the numbers of faults. */
+  /**
+   * Whether any property has read the remaining ticks of a timer. `areFaultsRead` says the same
+   * about fault counts.
+   */
   isTimerRead = false;
   areFaultsRead = false;
   readonly model: Model;
@@ -163,14 +187,18 @@ export class StateSlots {
   readonly partitions: readonly Partition[];
   /** The properties and constraints that are compiled for this system. */
   readonly queries: Query[] = [];
-  /** For each slot, the questions that they have asked about it, by name. */
+  /** For each slot, what properties and constraints have read from it, by name. */
   readonly questions: Map<string, DataQuestion>[] = [];
-  /** The data that they see. */
+  /** The data of states, as properties and constraints see it. */
   readonly propertyValues: PropertyValues;
-  /** Numbers the data of all charts, unless only some of them share their steps. */
+  /**
+   * Numbers the data of all charts. Exception: if only some processes use `SharedSteps`, these have
+   * a separate table.
+   */
   readonly values: ValueTable;
   /**
-   * The slot of the fault record, whose moves include ticks, or -1 when the model needs neither.
+   * The slot that holds the fault counts, and that owns the moves for ticks. -1 if the model needs
+   * neither.
    */
   readonly environmentSlot: number;
   readonly isTimed: boolean;
@@ -179,11 +207,17 @@ export class StateSlots {
   readonly channels: ChannelSlot[] = [];
   /** Drops obsolete messages. Undefined if they stay in flight. */
   readonly obsolete: ObsoleteMessages | undefined;
-  /** Lets stored times age. Undefined unless the model has ages. */
+  /** Ages the timestamps in states. Undefined unless the model uses aging. */
   readonly aging: Aging | undefined;
-  /** Tries steps and properties at other times. Undefined unless the model asks for that. */
+  /**
+   * Repeats steps and properties with other timestamps. Undefined unless the model's `clocks` ask
+   * for these tests.
+   */
   readonly probes: AgeProbes | undefined;
-  /** Creates the run of moves that delivers an item to a process slot value. `Moves` sets it. */
+  /**
+   * Creates the moves that deliver one of a channel's `items` to a receiver whose slot has the
+   * value `pair`, and returns their position in the arena. `Moves` sets this function.
+   */
   deliveryRun: (items: readonly number[], pair: number, slot: ChannelSlot) => number = () => -1;
 
   readonly #pairs: readonly PairValues[];
@@ -194,9 +228,10 @@ export class StateSlots {
   readonly #deliveries = new Map<number | string, number>();
 
   /**
-   * @param merging - Decides which states and messages are merged. Default: only those that
-   * nothing can distinguish.
-   * @param dropsObsolete - See `ObsoleteReduction` for when this is right.
+   * @param merging - Decides which states and messages are merged. Default: only those that nothing
+   * can distinguish.
+   * @param dropsObsolete - Whether to drop obsolete messages. `ObsoleteReduction` says when that is
+   * sound.
    */
   constructor(
     model: Model,
@@ -228,7 +263,8 @@ export class StateSlots {
     );
     this.messageTable = new MessageTable(
       model.processes.map(({ id }) => id),
-      // Of a message that is kept, an accurate timer needs to know whether it was received.
+      // If the network keeps delivered messages, accurate timers must know which were received. A
+      // delay of 1 tick serves as that flag.
       time.timeouts === 'accurate' && network.delivery === 'keeps' ? 1 : time.delayMax,
       merging,
       model.processes.map(({ role }) => role),
@@ -310,7 +346,10 @@ export class StateSlots {
     return this.channels.find((each) => each.slot === slot)?.channel.items(value) ?? [];
   }
 
-  /** The numbers of the messages as which a message can arrive, its own first: see `listOrders`. */
+  /**
+   * The numbers of the variants in which a message can arrive, one for each order of its `anyOrder`
+   * list. The message itself comes first.
+   */
   ordersOf(message: number): readonly number[] {
     return (this.#orders[message] ??= this.#findOrders(message));
   }
@@ -382,18 +421,24 @@ export class StateSlots {
 
   /** The effects of a crash on the processes with accurate timers that may wait for an answer. */
   crashed(other: number): readonly Effect[] {
-    // Without a restart, the process stays down, which says enough.
+    // Without restarts, the process stays down. Timers can see that directly, and needn't suspect
+    // it.
     if (this.model.faults.crash?.restart !== true) return [];
     return [...this.processes.keys()].flatMap((index) => this.suspectAt(index, [other]));
   }
 
-  /** The effects on the processes that wait for the heartbeats of another one, when it stops or goes on. */
+  /**
+   * The effects on all processes that expect heartbeats from `other`, when `other` crashes,
+   * restarts, pauses or resumes.
+   */
   noticed(kind: Exclude<SilenceChange['kind'], 'partition'>, other: number): readonly Effect[] {
     const change = { kind, process: this.model.processes[other]!.id };
     return [...this.processes.keys()].flatMap((index) => this.noticeAt(index, change));
   }
 
-  /** The effect on one process if it waits for heartbeats. */
+  /**
+   * The effect on one process when heartbeats stop or resume. Empty if the process expects none.
+   */
   noticeAt(index: number, change: SilenceChange): readonly Effect[] {
     const table = this.processes[index]!;
     if (!noticesSilence(table.declaration, change)) return noEffects;
@@ -404,7 +449,10 @@ export class StateSlots {
     return [this.effect(`notice ${JSON.stringify(change)}`, index, notice, onlyLocal)];
   }
 
-  /** The effect on one process if it may wait for an answer of these others. */
+  /**
+   * The effect that makes the accurate timers of a process suspect `others`. Empty if the process
+   * has no such timers.
+   */
   suspectAt(index: number, others: readonly number[]): readonly Effect[] {
     const table = this.processes[index] as ProcessTable;
     const isWaiting =
@@ -456,7 +504,10 @@ export class StateSlots {
     }));
   }
 
-  /** Lets an operator on a process drop obsolete messages, and report the local states that it leads to. */
+  /**
+   * Wraps an operator on a process slot, so that it drops obsolete messages and reports each change
+   * of the local state to `ObsoleteMessages`.
+   */
   #reducing(slot: number, apply: Operator): Operator {
     const { obsolete } = this;
     if (obsolete === undefined || slot >= this.processes.length) return apply;
@@ -485,7 +536,7 @@ export class StateSlots {
     });
   }
 
-  /** The effect that removes one of the items that a channel offers. */
+  /** The effect that removes a deliverable message from a channel. */
   take({ slot, channel, isConcurrent }: ChannelSlot, item: number): Effect {
     if (!isConcurrent)
       return this.effect('pop', slot, (queue) => this.queueValue(slot, channel.pop(queue)));

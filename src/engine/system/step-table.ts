@@ -17,18 +17,21 @@ import type { Stimulus, StimulusTable } from './stimulus-table.ts';
 import type { ChartRun } from '../statechart/chart.ts';
 
 /**
- * How the forms of a merged state are compared. Forms have equal data, but may differ in the order of keys, for
- * example.
+ * How to compare the representations ("forms") of a merged state. They have equal data, but may
+ * differ in the order of keys, for example.
  */
 interface Comparing {
-  /** The forms that are merged with an event. The list can grow. */
+  /** All representations that are merged with an event. The list can grow. */
   readonly formsOf: (trigger: Trigger) => readonly { readonly trigger: Trigger }[];
-  /** What another form of a state gets in place of a trigger: see `StimulusTable.counterparts`. Default: the same. */
+  /**
+   * The triggers that correspond to `trigger` in another representation of the state: see
+   * `StimulusTable.counterparts`. Default: the same trigger.
+   */
   readonly counterparts?: (trigger: Trigger, state: LocalState) => readonly Trigger[];
   readonly take: (state: LocalState, trigger: Trigger) => LocalStep;
   /** The result of a step as text. Results that a new search would merge have the same text. */
   readonly textOf: (step: LocalStep) => string;
-  /** What is read from a state without an event, as text. */
+  /** A text for what user code computes from a state outside of any step, such as its stimuli. */
   readonly restingText?: (state: LocalState) => string;
   /**
    * Whether all stimuli of a state are compared in one trial. A trial for each would take longer than most of their
@@ -44,13 +47,14 @@ interface TabledChart {
   /** Whether states with equal data are merged. */
   readonly isMerged: boolean;
   readonly stimuli?: StimulusTable;
-  /** See {@link KeptSteps}. */
+  /** Extracts the durable part of a context. Undefined if no crash can interrupt a step. */
   readonly durableOf?: ((context: Emission['context']) => Emission['context']) | undefined;
 }
 
 /**
- * The layout of a state's entry in `#ofState`: the number of its list of stimuli plus one, how many of them were tried,
- * and the last step of each of its two linked lists.
+ * The offsets of the four integers that `#ofState` has for each state: the number of its list of
+ * stimuli plus one, how many of these stimuli were tried, and the last step in each of its two
+ * linked lists of steps.
  */
 const offersAt = 0;
 const triedAt = 1;
@@ -61,31 +65,50 @@ const stateLength = 4;
 const noStimuli: readonly Stimulus[] = [];
 
 /**
- * The steps of a chart: those of a process or of a monitor. Each is kept once for all states that are merged. States are
+ * Caches the steps of a process's or a monitor's chart. Merged states share their steps. States are
  * given by their numbers in {@link states}.
  *
- * A search tries the stimuli of a state in their order, and most are ignored. So these are only counted, and the others form a
- * linked list. All further steps form a second list, and are found by hashing.
+ * A search tries the stimuli of a state in order, and the chart ignores most of them. So ignored
+ * stimuli are only counted, and the steps on the other stimuli form a linked list. All remaining
+ * steps form a second list, and are found by hashing.
  *
- * Cost: 16 bytes for each state and for each step, and 24 to 48 more for a step that isn't on a stimulus.
+ * A search tries the stimuli of a state in their order, and most are ignored. So these are only
+ * counted, and the others form a linked list. All further steps form a second list, and are found
+ * by hashing.
+ *
+ * Cost: 16 bytes for each state and for each step, and 24 to 48 more for a step that isn't on a
+ * stimulus.
  */
 export class StepTable {
   readonly states: ChartStates;
   /** The number of steps computed by XState. */
   count = 0;
   readonly #tabled: TabledChart;
-  /** Whether the chart was known to ignore the order of entry when the search began. */
+  /**
+   * Whether, when the search began, the chart was known to ignore the order in which its states
+   * were entered.
+   */
   readonly #ignoresOrder: boolean;
   readonly #steps: KeptSteps;
-  /** For each state, {@link stateLength} integers. A step is given as its number plus one. */
+  /**
+   * For each state, {@link stateLength} integers: see {@link offersAt}. A step is stored as its
+   * number plus one.
+   */
   readonly #ofState = new IntList();
-  /** For each step, the number of its trigger, and the step before it in its list. */
+  /** For each step, the number of its trigger, and the previous step in its linked list. */
   readonly #links = new IntList();
-  /** The number of the step for a state and a trigger, unless it is a stimulus that was tried in its turn. */
+  /**
+   * The number of the step for a state and a trigger. Steps on stimuli that were tried in list
+   * order aren't stored here.
+   */
   readonly #others = new PairMap();
   readonly #triggers: Trigger[] = [];
   readonly #triggerNumbers = new Map<Trigger, number>();
-  /** For each state, how many merged forms were compared: for a trigger, for so many stimuli together, or without an event. */
+  /**
+   * For each merged state, the progress in comparing its representations: see `Trial.counts`. The
+   * inner key is a trigger, the number of stimuli that are compared together, or undefined for the
+   * comparison without an event.
+   */
   readonly #compared = new Map<number, Map<Trigger | number | undefined, number[]>>();
   #lastState = -1;
   #lastStimuli = noStimuli;
@@ -103,7 +126,10 @@ export class StepTable {
     return lists + this.states.bytes + this.#steps.bytes;
   }
 
-  /** Whether the chart has turned out to read the order of entry, which the forms of its states leave out. */
+  /**
+   * Whether the chart has turned out to read the order in which its states were entered. The stored
+   * states leave that order out, so the search must be repeated.
+   */
   get isOutdated(): boolean {
     const { run } = this.#tabled;
     const hasOmitted = this.#ignoresOrder && run.policy.orderOmitters.has(run.chart.config);
@@ -176,9 +202,9 @@ export class StepTable {
   }
 
   /**
-   * Adds the step from a state on a trigger, and returns it as it is kept.
+   * Caches the step from a state on a trigger, and returns the cached step.
    *
-   * @param from - The objects from which the step was computed.
+   * @param from - The state as objects, from which the step was computed.
    */
   add(state: number, trigger: Trigger, from: LocalState, step: LocalStep): LocalStep {
     this.count += 1;
@@ -196,7 +222,10 @@ export class StepTable {
     return this.#steps.step(kept);
   }
 
-  /** The index of the form that a step leads to, which is added if it is new. */
+  /**
+   * The index of the next state of a step, in its exact representation. Adds the state if it is
+   * new.
+   */
   #indexAfter(from: LocalState, trigger: Trigger, step: LocalStep): number {
     const known = this.states.find(step.next);
     if (known >= 0) return known;
@@ -208,7 +237,10 @@ export class StepTable {
     return this.#ofState.at(stateLength * state + offersAt) > 0;
   }
 
-  /** A number that is the same for states with the same list of stimuli. They must have been listed. */
+  /**
+   * The number of a state's list of stimuli. States with equal lists have the same number. Call
+   * {@link stimuliIn} first.
+   */
   listNumberIn(state: number): number {
     return this.#ofState.at(stateLength * state + offersAt) - 1;
   }
@@ -231,7 +263,10 @@ export class StepTable {
     return triggers.reverse();
   }
 
-  /** The steps to repeat from each merged form of a state, to verify that all forms behave alike. */
+  /**
+   * The steps to repeat from each representation of a merged state, to verify that all of them
+   * behave alike.
+   */
   *trials(comparing: Comparing): Generator<Trial> {
     const { states } = this;
     for (let state = 0; state < states.count; state += 1) {
@@ -259,7 +294,7 @@ export class StepTable {
       yield { stateCount, eventCount: () => 1, counts, take: (at) => restingText(formAt(at)) };
     }
     const textOn = (at: number, trigger: Trigger, isFirstForm = true) => {
-      // The search has already computed the steps of the first form.
+      // The search has already computed the steps from the state's first representation.
       const known = at === 0 && isFirstForm ? this.get(state, trigger) : undefined;
       if (known !== undefined) return textOf(known);
       const from = formAt(at);
@@ -300,7 +335,7 @@ export class StepTable {
   }
 }
 
-/** Whether a chart has ignored an event altogether. */
+/** Whether a chart has ignored an event: it took no transition, and its state is unchanged. */
 export function isIgnored(step: LocalStep, from: Pick<LocalState, 'form'>): boolean {
   return !step.taken && step.visited.length === 0 && step.next.form === from.form;
 }

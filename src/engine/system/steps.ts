@@ -10,7 +10,7 @@ import { labelOf, stretchMs, type Action } from './action.ts';
 import { slotsLater } from './environment-moves.ts';
 import type { System } from './system.ts';
 
-/** A step of a system to the state with these slots. */
+/** An action, and the global state that it leads to. */
 export interface SystemStep {
   readonly action: Action;
   /** The number of the action. */
@@ -28,7 +28,8 @@ export function initialStates(system: System): readonly Int32Array[] {
 /**
  * The successors of a state in order, each with its action.
  *
- * @param sink - Pass one if you call this for many states. Creating it takes longer than expanding a state.
+ * @param sink - A buffer to reuse if you call this for many states. Creating a buffer takes longer
+ * than expanding a state.
  */
 export function successorsOf(
   system: System,
@@ -43,7 +44,10 @@ export function successorsOf(
   }));
 }
 
-/** All steps from a state, in order. Those that change nothing come last. `sink` is that of {@link successorsOf}. */
+/**
+ * All steps from a state, in order. Stuttering steps come last. For `sink`, see
+ * {@link successorsOf}.
+ */
 export function stepsFrom(
   system: System,
   slots: Int32Array,
@@ -56,10 +60,11 @@ export function stepsFrom(
 }
 
 /**
- * Takes any action, including a stretch of time, which {@link stepsFrom} never lists. Undefined if the action isn't enabled.
+ * Takes any action, including one that lets several ticks pass at once, which {@link stepsFrom}
+ * never lists. Undefined if the action isn't enabled.
  *
- * A stretch is a whole number of ticks, and costs as much as one. It must change the state, and can't pass a deadline or
- * the horizon. No clock drifts during a stretch.
+ * Such a stretch of time is a whole number of ticks, and costs as much as one tick. It must change
+ * the state, and can't pass a deadline or the horizon. No clock drifts during it.
  */
 export function stepFor(
   system: System,
@@ -89,7 +94,8 @@ export function stepAt(
   choice: number,
   sink?: Successors,
 ): SystemStep | undefined {
-  // Later indices depend on the states that were expanded, so a stretch expands its state, too.
+  // Expand the state even if `choice` only lets time pass, because the indices of later steps
+  // depend on which states have been expanded.
   const steps = stepsFrom(system, slots, sink);
   const { tick = 1 } = system.stateSlots.model.time;
   return choice < 0 ? stepFor(system, slots, { kind: 'tick', ms: -choice * tick }) : steps[choice];
@@ -107,7 +113,7 @@ export function stretchesAlong(
   });
 }
 
-/** Always 0 in a model without clocks. */
+/** The true time in a state, in ticks since the start. Always 0 in a model without clocks. */
 function trueTicks({ stateSlots }: System, slots: Int32Array): number {
   const { local } = stateSlots.pair(0, slots[0]!);
   return stateSlots.processes[0]!.locals.conditionOf(local).clock.reading?.time ?? 0;

@@ -29,12 +29,12 @@ import { requireKnownStimulus } from './declared-names.ts';
 /** The trigger of a stimulus. */
 export type Stimulus = Extract<Trigger, { readonly kind: 'event' }>;
 
-/** The approximate memory for one event, with its action and its entries in tables. */
+/** The approximate memory for one stimulus, including its action and its table entries. */
 const stimulusBytes = 600;
 
 /**
- * The stimuli of one process: those that its role lists, or those that its function has returned so far. An event
- * is the same trigger in every state.
+ * The stimuli of one process: the events that its role lists, or that its `stimuli` function has
+ * returned so far. Equal events are the same trigger object in every state.
  */
 export class StimulusTable {
   /** All stimuli, in the order in which they were declared or found. */
@@ -43,25 +43,34 @@ export class StimulusTable {
   readonly #process: ProcessDeclaration;
   readonly #take: TakeStep;
   readonly #model: Model | undefined;
-  /** Whether a write to the frozen context might go unnoticed. */
+  /**
+   * Whether a write to the frozen context by the `stimuli` function might go unnoticed, as it does
+   * outside strict mode.
+   */
   readonly #hidesWrites: boolean;
   readonly #types = new Set<string>();
   /**
-   * Numbers the events. It is separate from the table of the states' values, because that table shows properties the
-   * first order of keys that it has met.
+   * Numbers the stimuli. They don't use the `ValueTable` of the states, because the first order of
+   * keys in that table is the one that properties see.
    */
   readonly #values = new ValueTable();
   readonly #source: Source;
-  /** The indices of the events that the function has returned, by their numbers. */
+  /**
+   * For each event that the `stimuli` function has returned, its index in {@link all}, keyed by its
+   * number in `#values`.
+   */
   readonly #found = new Map<number, number>();
-  /** By the index of an event, a number for its data that ignores the order of keys. */
+  /** For each stimulus, a number for its data that ignores the order of keys. */
   readonly #data: number[] = [];
-  /** By the index of an event, the last list that contained it, so that no list has it twice. */
+  /** For each stimulus, the last list that it was added to. This keeps duplicates out of a list. */
   readonly #lastLists: number[] = [];
   #listCount = 0;
   #stateCount = 0;
 
-  /** @param model - If given, the types of events that the function returns are checked against its charts. */
+  /**
+   * @param model - If given, the event types that the `stimuli` function returns are checked
+   * against the model's charts.
+   */
   constructor(process: ProcessDeclaration, take: TakeStep, model?: Model) {
     this.#take = take;
     this.#source = { where: () => `a stimulus of "${process.role}"` };
@@ -85,8 +94,9 @@ export class StimulusTable {
   /**
    * The number of the list of stimuli that can arrive in a state.
    *
-   * @param sample - Chooses the stimuli of the list. By default, it has all.
-   * @throws FaultlineError `FL208` if the role's function gives two answers, and the errors of `callStimuli`.
+   * @param sample - Chooses a subset of the stimuli. By default, the list has all of them.
+   * @throws FaultlineError `FL208` if the role's function gives two answers, and the errors of
+   * `callStimuli`.
    */
   listIn(state: () => LocalState, sample?: StimulusSample): number {
     if (this.#process.chooseStimuli === undefined) return 0;
@@ -107,7 +117,10 @@ export class StimulusTable {
     return offered;
   }
 
-  /** {@link listIn} for the stimuli that a system tries. */
+  /**
+   * Like {@link listIn}, but applies the process's `sampleStimuli`, if any. A search tries these
+   * stimuli.
+   */
   triedIn(state: () => LocalState): number {
     return this.listIn(state, this.#process.sampleStimuli?.());
   }
@@ -130,8 +143,9 @@ export class StimulusTable {
   }
 
   /**
-   * The stimuli of a state that have the data of some others. An event may carry a part of the context, and so have
-   * another order in each form of the state.
+   * The stimuli of a state that have the same data as one of `others`. A stimulus may contain a
+   * part of the context, so its order of keys can differ between the representations of a merged
+   * state.
    */
   counterparts(others: readonly Stimulus[], state: LocalState): readonly Stimulus[] {
     if (this.#process.chooseStimuli === undefined) return others;
@@ -139,7 +153,10 @@ export class StimulusTable {
     return this.list(this.listIn(() => state)).filter((own) => data.has(this.#dataOf(own)));
   }
 
-  /** The texts for some stimuli together. It is the same for their {@link counterparts} if these have the same texts. */
+  /**
+   * Joins the texts of some stimuli. The result doesn't depend on the order in which a `stimuli`
+   * function returns them.
+   */
   joinedText(stimuli: readonly Stimulus[], textOf: (stimulus: Stimulus) => string): string {
     if (this.#process.chooseStimuli === undefined) return stimuli.map(textOf).join('\n');
     return stimuli
@@ -160,7 +177,8 @@ export class StimulusTable {
     try {
       callStimuli(this.#process, snapshot, new WritableCopies());
     } catch (error) {
-      // Any other error is due to the copy, which isn't identical to a constant of the module.
+      // Ignore other errors. They are caused by the copy, which isn't identical to a constant that
+      // the function compares it with.
       if (error instanceof FaultlineError && error.code === 'FL207') throw error;
     }
   }
@@ -183,7 +201,10 @@ export class StimulusTable {
     return hasNew ? this.#listOf(from, sample, false) : tuples.of(Kind.list, indices);
   }
 
-  /** Whether two stimuli with equal data are one choice, because the chart doesn't tell their objects apart. */
+  /**
+   * Whether two stimuli with equal data but different objects lead to the same step, and so count
+   * as one choice.
+   */
   #haveOneResult(from: LocalState, ...stimuli: readonly [NamedStimulus, NamedStimulus]): boolean {
     try {
       const [one, other] = stimuli.map(({ name }) => {
@@ -201,7 +222,7 @@ export class StimulusTable {
     }
   }
 
-  /** Adds an event with its number, and returns its index. */
+  /** Adds a stimulus, given its number in `#values`, and returns its index in {@link all}. */
   #add(given: StimulusEvent, number: number): number {
     const event = transportedCopy(given);
     canonical(event, this.#source.where(0));

@@ -49,7 +49,10 @@ import { StateSlots, type ChannelSlot } from './state-slots.ts';
 
 /** A protocol as a transition system whose states are packed into a few 32-bit words. */
 export class System {
-  /** False if times age: the kernel's successors then have to be changed. */
+  /**
+   * Whether the search kernel can compute successors from the tables alone. False if timestamps
+   * age, because each successor must then be normalized.
+   */
   readonly isTable: boolean;
   readonly stateSlots: StateSlots;
   readonly moves: Moves;
@@ -58,26 +61,31 @@ export class System {
   #ownersLayout: Layout | undefined;
   /** The state that is being expanded. */
   #state: Int32Array;
-  /** Successors for a buffer in another memory. */
+  /**
+   * A buffer in the kernel's memory. Successors are written here first if the caller's buffer is in
+   * another memory.
+   */
   readonly #found: Successors;
   #initial: readonly Int32Array[] | undefined;
   #hasKnownNames = false;
   readonly #timeless: Action[] = [];
   /** The number of table entries that expansions found missing and computed. */
   computed = 0;
-  /** See `TransitionSystem`. */
+  /** While true, an expansion throws `NotComputed` instead of computing a missing table entry. */
   isFrozen = false;
   /**
-   * The initial states that differ from another only in the form of a monitor's data. They come last, so that the others have
-   * the same numbers whether or not forms are merged.
+   * The initial states that equal another initial state, except for the representation of a
+   * monitor's data. They come last, so that the others have the same numbers with and without
+   * merging.
    */
   #twins: { readonly slots: Int32Array; readonly of: Int32Array }[] = [];
 
   /**
    * @param merging - Decides which states and messages are merged. For a search of all states, pass
-   * `Merging.ofData()` and check its claim with `MergedForms`. Default: only states and messages that
-   * nothing can distinguish are merged.
-   * @param dropsObsolete - Whether to drop the messages that roles declare obsolete, or those of an inference: see `ObsoleteReduction`.
+   * `Merging.ofData()` and check its claim with `MergedForms`. Default: only states and messages
+   * that nothing can distinguish are merged.
+   * @param dropsObsolete - True to drop the messages that roles declare obsolete, or an `Inference`
+   * to infer them: see `ObsoleteReduction`.
    */
   constructor(
     model: Model,
@@ -104,7 +112,7 @@ export class System {
     return this.stateSlots.tables.valueCount(slot);
   }
 
-  /** See `TransitionSystem`. */
+  /** An estimate of the memory for the system's tables. */
   get bytes(): number {
     return this.stateSlots.bytes + this.moves.arena.cells.byteLength;
   }
@@ -139,7 +147,10 @@ export class System {
     return this.moves.action(id);
   }
 
-  /** The same action without its times, unless time ends at a horizon. A message stays the same one while it ages. */
+  /**
+   * The action with this number, without its timestamps, so that a message keeps its identity while
+   * it ages. In a model with a horizon, timestamps don't age and are kept.
+   */
   timelessAction(id: number): Action {
     const { clocks, time } = this.stateSlots.model;
     if (clocks === undefined || time.horizon !== undefined) return this.action(id);
@@ -161,7 +172,7 @@ export class System {
     return process === undefined ? undefined : this.stepOf(id, slots[process]!);
   }
 
-  /** The same from the value of the process's slot. */
+  /** Like {@link stepIn}, but takes only the value of the acting process's slot. */
   stepOf(id: number, value: number): LocalStep | undefined {
     const started = this.moves.steps.actions.startedBy(id);
     if (started === undefined) return undefined;
@@ -170,13 +181,16 @@ export class System {
     return this.stateSlots.processes[process]!.take(local, trigger).step;
   }
 
-  /** The id of the timer that fires in an action. Those of different states differ, even if they have the same name. */
+  /**
+   * The ID of the timer that fires in an action. Timers of different chart states have different
+   * IDs, even if they have the same name.
+   */
   timerOf(id: number): string | undefined {
     const trigger = this.moves.steps.actions.startedBy(id)?.trigger;
     return trigger?.kind === 'timer' ? trigger.id : undefined;
   }
 
-  /** The timeouts whose timers a step with this action starts anew, by number. */
+  /** The action numbers of the timeouts whose timers this action restarts. */
   restartedBy(id: number): readonly number[] {
     return this.moves.restartedBy(id);
   }
@@ -224,7 +238,10 @@ export class System {
     return states;
   }
 
-  /** The initial state with the same data as this one that traces begin with. */
+  /**
+   * The initial state that a trace names in place of `start`. The two differ at most in the
+   * representation of a monitor's data.
+   */
   numberedStart(start: Int32Array): Int32Array {
     return this.#twins.find(({ slots }) => sameSlots(slots, start))?.of ?? start;
   }
@@ -251,7 +268,7 @@ export class System {
         this.refresh();
         if (layout !== this.layout) return;
       } else {
-        // More than there is room for, even if the buffer is empty.
+        // Ask for more than the buffer's whole capacity, so that it is certain to grow.
         found.reserve(found.capacity(wordCount) + 1, wordCount);
       }
       end = found.expand(state, wordCount);
@@ -268,7 +285,7 @@ export class System {
     if (found !== sink) sink.addAll(found, wordCount);
   }
 
-  /** Copies a state to where the kernel finds it, and returns the address. */
+  /** Copies a state into the search kernel's memory, and returns its address. */
   #copy(words: Int32Array, offset: number): number {
     const { wordCount } = this.layout;
     if (this.#state.length !== wordCount) {
@@ -291,7 +308,9 @@ export class System {
     return numbers;
   }
 
-  /** See `TransitionSystem`. */
+  /**
+   * Whether the moves computed so far show that a step that makes progress is enabled in a state.
+   */
   hasKnownProgress(slots: Int32Array): boolean {
     const { tables } = this.stateSlots;
     const { runs, heads, slotBase } = tables;
@@ -306,7 +325,10 @@ export class System {
     return false;
   }
 
-  /** What the steps computed so far tell about cycles. Undefined if times age, because the tables don't show that. */
+  /**
+   * The actions and slot values that may be on cycles, according to the steps computed so far.
+   * Undefined if timestamps age, because the tables don't include aging.
+   */
   recurrence(): Recurrence | undefined {
     if (!this.isTable) return undefined;
     const { arena, actionCount } = this.moves;
@@ -366,7 +388,8 @@ export class System {
       const slots = before.slice();
       for (const { slot, operator } of (chosen[index] as FirstStep).effects) {
         const value = slots[slot] as number;
-        // A violation in a first step counts, whatever the others do.
+        // Once a monitor has reported a violation, the first steps of other processes must not undo
+        // it.
         if (monitors[slot - first]?.hasTag(value, 'violation') === true) continue;
         const next = tables.apply(operator, value);
         if (next < 0) isAllowed = false;
@@ -419,7 +442,9 @@ export class System {
     }
   }
 
-  /** Tells the kernel where moves come from when the layout has changed. */
+  /**
+   * Gives the search kernel the current list of slots that have moves, if the layout has changed.
+   */
   refresh(): void {
     if (this.#ownersLayout === this.layout) return;
     this.#ownersLayout = this.layout;
@@ -435,8 +460,8 @@ export class System {
   }
 
   /**
-   * Lists the processes in order, then the environment, then for each channel its delivery and its
-   * faults, if any.
+   * Lists the sources of moves: the processes in order, then the environment, then the delivery and
+   * any faults of each channel.
    */
   #listOwners(): readonly Owner[] {
     const { processes, environmentSlot, isTimed, partitions, channels, model } = this.stateSlots;
@@ -456,7 +481,10 @@ export class System {
   }
 }
 
-/** A source of moves: a slot, and the fifo channel that delivers to it, or -1. */
+/**
+ * A source of moves. `slot` is the slot whose value determines the moves. For a delivery from a
+ * fifo channel, `feed` is the channel's slot, and otherwise -1.
+ */
 interface Owner {
   readonly slot: number;
   readonly feed: number;
@@ -465,8 +493,8 @@ interface Owner {
 }
 
 /**
- * Finds the moves of one slot: of a process and its inbox, a channel, or the environment. Each run
- * of moves is created once.
+ * Finds the moves of one slot: of a process and its inbox, a channel, or the environment. The moves
+ * of each slot value are computed once.
  */
 export class Moves {
   readonly arena: Arena;
@@ -509,7 +537,7 @@ export class Moves {
     return this.#actions.count;
   }
 
-  /** Creates the run of moves of a slot value and returns its start in the arena. */
+  /** Computes the moves of a slot value, and returns their position in the arena. */
   runOf(slot: number, value: number): number {
     const { processes, environmentSlot, channels } = this.#stateSlots;
     if (slot < processes.length) {
@@ -522,7 +550,10 @@ export class Moves {
     return this.#add(slot, value, this.#channel.faults(channel, value));
   }
 
-  /** @param hasStutters - Whether moves without any effect are only counted. */
+  /**
+   * @param hasStutters - Whether moves that change nothing are stored as stuttering steps, which
+   * are counted but not explored.
+   */
   #add(slot: number, value: number, found: readonly Move[], hasStutters = true): number {
     const isStutter = ({ own, effects }: Move) => own === value && effects.length === 0;
     const { tables } = this.#stateSlots;
@@ -554,17 +585,17 @@ export interface KnownMove {
 }
 
 /**
- * Lists the actions that a search has found, read from the tables it filled. A run of moves is
- * created when a state with that slot value is expanded.
+ * Lists the actions that a search has found, read from the tables it filled. The tables have the
+ * moves of each slot value that occurred in an expanded state.
  *
  * @param isWanted - Selects the moves. A large search has millions.
  *
- * Cost: one pass over the runs; no state is expanded.
+ * Cost: one pass over the stored moves; no state is expanded.
  */
 export function knownMoves(
   system: System,
   isWanted: (slot: number, value: number, id: number, isCertain: boolean) => boolean = () => true,
-  /** False if the tables were also filled by states that the search hasn't left. */
+  /** False if the tables also have moves of states that the search hasn't expanded. */
   areAllTaken = true,
 ): readonly KnownMove[] {
   const { arena } = system.moves;
@@ -589,7 +620,10 @@ export function knownMoves(
   return found;
 }
 
-/** The runs of all slots, followed by the runs that deliver from channels to processes. */
+/**
+ * The stored lists of moves for all slot values, followed by those for deliveries from fifo
+ * channels.
+ */
 function* knownRuns({ stateSlots }: System): Generator<KnownRun> {
   const { tables, channels } = stateSlots;
   for (let slot = 0; slot < tables.slotCount; slot += 1) {

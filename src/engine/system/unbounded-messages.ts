@@ -1,4 +1,7 @@
-/** When further messages in flight take nothing away from a state, so that a loop which adds some can be repeated forever. */
+/**
+ * Detects messages that pile up without bound. If extra messages in flight never disable a step, a
+ * loop that adds messages can repeat forever.
+ */
 import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
@@ -18,7 +21,10 @@ export function whyMessagesHinder({ network, time }: Model): string | undefined 
   return undefined;
 }
 
-/** Whether the covering search can decide a property. For the others, more messages aren't better. */
+/**
+ * Whether the covering search can decide a property. It can't for liveness and deadlocks, because a
+ * state with more messages may hide a violation of these.
+ */
 export function isCoverable(property: Property): boolean {
   return !isLiveness(property) && !hasTrait(property, 'readsDeadlocks');
 }
@@ -32,10 +38,12 @@ export function typesReadBy(queries: readonly Query[]): ReadonlySet<string | und
 }
 
 /**
- * The messages that pile up if a path is repeated: it ends where it began, but with more copies of them. They are in flight all
- * along the path, so each repetition enables the same actions. Empty for any other path.
+ * The messages that pile up if a path is repeated. The path must end in its first state plus more
+ * copies of these messages. They must be in flight all along the path, so that each repetition
+ * enables the same actions. Empty for any other path.
  *
- * @param reader - The property or constraint that must not see these messages. It has been asked about the states of the path.
+ * @param reader - The name of the property or constraint that must not read these messages. It must
+ * have been evaluated on the states of the path.
  */
 export function messagesAddedByLoop(
   stateSlots: StateSlots,
@@ -77,7 +85,7 @@ function copiesByMessage(stateSlots: StateSlots, slots: Int32Array): ReadonlyMap
   return copies;
 }
 
-/** The most copies of one message in an inbox, whose items are sorted. */
+/** The highest number of copies of any one message in a sorted inbox. */
 export function mostCopies(items: readonly number[]): number {
   let most = Math.min(1, items.length);
   for (let at = 1; at < items.length; at += 1) if (items[at] === items[at - most]) most += 1;
@@ -89,7 +97,7 @@ interface PathFinder extends Pick<Explored, 'store'> {
   pathTo(state: number): readonly number[];
 }
 
-/** The state with the most copies is chosen among this many. */
+/** The number of states that are sampled to find the one with the most copies of a message. */
 const samplesMax = 500;
 
 /**

@@ -1,6 +1,7 @@
 /**
- * The `View` that a property gets in a search. It reads a state of integers, and records each question, so that the
- * search can reuse the result for all states with the same answers.
+ * The `View` that a property gets in a search. It reads a state of integers and records each read,
+ * so that the search can reuse the property's result for all states with the same values in these
+ * places.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { allFaultKinds, faultKinds, isCounted } from '../../protocol/faults.ts';
@@ -16,10 +17,11 @@ import { answered, question, unknownName, type Seen } from './questions.ts';
 import { overBudgetTest } from '../../protocol/budgets.ts';
 
 /**
- * The view of a state that a property receives. Each question the property asks is reported to
- * `seen.ask` before it is answered.
+ * The view of a state that a property receives. Each read is reported to `seen.ask` before its
+ * value is returned.
  *
- * Make a new one each time that a property is asked: a memoized selector takes the same object for the same state.
+ * Create a new view for each evaluation, because a memoized selector assumes that the same object
+ * means the same state.
  */
 export function viewOf(seen: Seen): View {
   return listingGetters(new ViewOfState(seen));
@@ -51,7 +53,8 @@ class ViewOfState implements View {
     const monitors: MonitorView[] = [];
     this[source] = { seen, processAt, processes: undefined };
     this.parameters = model.parameters;
-    // V8 puts a function into the old generation of the heap if it is assigned to a property at once.
+    // These functions go into variables first. V8 allocates a function in the old generation of the
+    // heap if it is assigned directly to a property.
     const process: View['process'] = (id: string) =>
       processAt(indexOf('process', model.processes, id)) as never;
     const all: View['all'] = (role: string) =>
@@ -139,7 +142,10 @@ function countOf(
 
 type ProcessTest = (process: ProcessView, index: number, all: ProcessView[]) => unknown;
 
-/** Gives a list of processes its own `every`, `some` and `filter`, which let the tally run each pure test. */
+/**
+ * Overrides `every`, `some` and `filter` on a list of processes, so that the result of a pure test
+ * is cached for each process separately: see `Tally`.
+ */
 function tallying(seen: Seen, processes: ProcessView[]): ProcessView[] {
   const { tally } = seen;
   if (tally === undefined) return processes;
@@ -177,7 +183,11 @@ function slotsOfRole({ processes, protocol, parameters }: Model, role: string): 
   return roles.includes(role) ? [] : unknownName('role', role, roles);
 }
 
-/** @throws FaultlineError `FL301` if none has this name. */
+/**
+ * The index of the process or monitor with a name.
+ *
+ * @throws FaultlineError `FL301` if there is none.
+ */
 function indexOf(kind: string, all: readonly { readonly id: string }[], name: string): number {
   const index = all.findIndex(({ id }) => id === name);
   if (index >= 0) return index;

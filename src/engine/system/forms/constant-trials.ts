@@ -6,37 +6,49 @@ import type { Seen } from '../questions.ts';
 import type { ConstantsAs, ShownConstants } from './shown-constants.ts';
 import type { StateSlots } from '../state-slots.ts';
 
-/** The comparison pauses after this many runs. */
+/** The comparison pauses after this many evaluations of the property. */
 const runsPerSlice = 200;
-/** After this many trials with other forms in one or two places, all places only change together. */
+/**
+ * The maximum number of trials that change the representation of only one or two values in a state.
+ * After that, trials only change all values together.
+ */
 const partialTrialsMax = 5_000;
 
 type States = readonly Int32Array[];
 type Replace = NonNullable<ConstantsAs['replace']>;
 
-/** Runs a property once, with its keys as written. */
+/** Evaluates a property once, with the keys of records in their original order. */
 type Run = (
   states: States,
   hooks: Partial<Pick<Seen, 'ask' | 'tally' | 'constants'>>,
 ) => boolean | number;
 
 /**
- * Decides what `===` means in a property that reads constants.
+ * Decides what `===` means in a property that reads constants, which are objects that also exist
+ * outside the states.
  *
- * A property may compare a value with a constant, as a guard does. It may also compare two values of the state, which are then
- * one object if their data is equal. The two meanings conflict if a constant meets an equal value: typically, a list that has
- * become empty meets the `[]` of an initial context. The property then gets the constant itself only if it *knows* that constant,
- * so that it can tell it from a stand-in.
+ * A property may compare a value with a constant, as a guard does. It may also compare two values
+ * of the state, which are the same object if their data is equal. The two meanings conflict if the
+ * state has both a constant and an equal value: typically the `[]` of an initial context and a list
+ * that has become empty. The property then gets the original constant only if it has its own
+ * reference to it. To find out, the property is evaluated again with a copy ("stand-in") of the
+ * constant.
  *
- * Cost: a second run for each run that reads a constant, a third for a conflict, and a few more if that changes the result.
+ * Cost: a second evaluation for each one that reads a constant, a third for a conflict, and a few
+ * more if that changes the result.
  */
 export class ConstantTrials {
   readonly #stateSlots: StateSlots;
   readonly #shown: ShownConstants;
   readonly #run: Run;
-  /** The runs that have read objects, in a search that merges states. */
+  /**
+   * The states of the evaluations that have read objects. Only kept in a search that merges states.
+   */
   readonly #runs = new Runs();
-  /** The values with which these were compared, how many of the runs, and with how many mixes. */
+  /**
+   * The progress of {@link slotsToSeparate}: the values that it has tried, the number of
+   * evaluations that it has repeated, and the number of trials that changed only one or two values.
+   */
   #compared = { values: '', count: 0, partialTrials: 0 };
 
   constructor(stateSlots: StateSlots, run: Run) {
@@ -45,7 +57,11 @@ export class ConstantTrials {
     this.#run = run;
   }
 
-  /** How to show the constants in some states, after a run that has read some. Undefined if each is itself. */
+  /**
+   * Chooses which constants the property gets as copies in these states. Call it after an
+   * evaluation that has read a constant. Undefined if the property gets all constants as the
+   * original objects.
+   */
   choose(
     states: States,
     { ask, tally }: Partial<Pick<Seen, 'ask' | 'tally'>>,
@@ -58,7 +74,8 @@ export class ConstantTrials {
       (copied: readonly number[]): Replace =>
       (number) =>
         shown.copying(number, (one) => copied.includes(one));
-    // The tests of single processes stand for other states, too. So all of the course has to agree.
+    // The results of tests of single processes are reused in other states. So the whole log of the
+    // evaluation has to agree, not just its result.
     if (ambiguous.length === 0 || exact === this.#runLog(states, { replace: copying(ambiguous) }))
       return undefined;
     tally?.giveUp();
@@ -78,19 +95,23 @@ export class ConstantTrials {
     return unknown.length === 0 ? undefined : { replace: copying(unknown) };
   }
 
-  /** Whether the property runs in the same way with two ways to show the constants. */
+  /**
+   * Whether the property reads the same things and has the same results with two ways of passing
+   * constants.
+   */
   agree(states: States, one: ConstantsAs, other: ConstantsAs): boolean {
     return this.#runLog(states, one) === this.#runLog(states, other);
   }
 
-  /** Keeps a run that has read objects for {@link slotsToSeparate}. */
+  /** Keeps the states of an evaluation that has read objects, for {@link slotsToSeparate}. */
   add(states: States): void {
     if (this.#stateSlots.merging !== Merging.none) this.#runs.add(states);
   }
 
   /**
-   * Finds the slots whose states must not be merged. A merged state may have a constant in one form, and an equal value in
-   * another. The property has seen only the first form, which is right unless it knows that constant.
+   * Finds the slots whose states must not be merged. One representation of a merged state may hold
+   * a constant where another holds an equal copy. The property has only seen the first
+   * representation, which is enough unless it compares the value with that constant.
    */
   *slotsToSeparate(questions: ReadonlyMap<string, SlotQuestion>): Pausable<readonly number[]> {
     if (this.#runs.count === 0) return [];
@@ -113,7 +134,8 @@ export class ConstantTrials {
         Map.groupBy(values, (one) => tuples.canonicalOf(one)),
       ]),
     );
-    // A source is the key of a question, and then the side of the step.
+    // `source` is the key of a read, followed by one digit: 0 for the state before a step, 1 for
+    // the state after it.
     const formsAt = (number: number, source: string | number) =>
       forms.get(String(source).slice(0, -1))?.get(tuples.canonicalOf(number)) ?? [];
     let count = 0;
@@ -128,8 +150,9 @@ export class ConstantTrials {
   }
 
   /**
-   * The ways to show the forms of one state. The first is as it was found, and notes what the property reads. Then each constant
-   * is in all places with its data, and then another form is in one or two places.
+   * Generates the representations of a state with which to evaluate the property. The first is the
+   * state as it was found, and records what the property reads. The next ones put a constant in
+   * every place that has equal data. The last ones change the representation of one or two values.
    */
   *#otherForms(
     constants: readonly number[],
@@ -172,7 +195,10 @@ export class ConstantTrials {
     );
   }
 
-  /** Whether the property runs differently if it gets stand-ins for some constants. */
+  /**
+   * Whether the property has its own reference to one of these constants: it behaves differently if
+   * it gets copies of them.
+   */
   #knows(
     states: States,
     replace: Replace,
@@ -185,7 +211,10 @@ export class ConstantTrials {
     );
   }
 
-  /** The questions of a run, the results of its tests of processes, and its own result, as text. */
+  /**
+   * Evaluates the property and returns a log as text: what it reads, the results of its tests of
+   * processes, and its own result.
+   */
   #runLog(states: States, constants: ConstantsAs, report?: Seen['ask']): string {
     let text = '';
     const ask: Seen['ask'] = (asked) => {
@@ -201,7 +230,7 @@ export class ConstantTrials {
       const result = this.#run(states, { constants, ask, tally: { count, giveUp: () => {} } });
       return `${text} ${result}`;
     } catch {
-      // A property may look for an object, and not find it.
+      // With copies in place of constants, a property may fail to find an object and throw.
       return text;
     }
   }

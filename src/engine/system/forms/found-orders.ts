@@ -1,42 +1,57 @@
 import { noteOf } from '../../../protocol/values/notes.ts';
 import { entriesIn, Kind, Trait, type Tuples } from '../../../protocol/values/tuples.ts';
 
-/** The orders in which charts have written each record, Set and Map. Nothing is indexed until it is asked for. */
+/**
+ * The orders of keys or entries in which charts have written each record, Set and Map. The index is
+ * built on first use.
+ */
 export class FoundOrders {
   readonly #tuples: Tuples;
   readonly #findData: () => Int32Array;
   #data: Int32Array | undefined;
-  /** For each tuple, 1 if it occurs in the data. */
+  /** For each tuple of the `ValueTable`, 1 if it occurs in a context or a message. */
   #isFound: Uint8Array | undefined;
-  /** By canonical number, the other tuples in the data. */
+  /**
+   * For each canonical value, the values in contexts and messages that equal it except for their
+   * order.
+   */
   readonly #variants = new Map<number, number[]>();
   readonly #orders = new Map<number, readonly (readonly number[])[]>();
 
-  /** @param findData - The numbers of the contexts and messages in each form in which they were found. */
+  /**
+   * @param findData - Returns the numbers of all contexts and messages, in each representation in
+   * which they were found.
+   */
   constructor(tuples: Tuples, findData: () => Int32Array) {
     this.#tuples = tuples;
     this.#findData = findData;
   }
 
-  /** The number of forms that were found. */
+  /** The number of contexts and messages that were found. Each representation counts separately. */
   get formCount(): number {
     return (this.#data ??= this.#findData()).length;
   }
 
-  /** False if all data has the order in which properties see it. */
+  /**
+   * Whether any context or message was written in another order than the one that properties see.
+   */
   get hasVariants(): boolean {
     return (this.#data ??= this.#findData()).some((root) =>
       this.#tuples.has(root, Trait.reordered),
     );
   }
 
-  /** The orders of the values that are equal to this one, as indices into its own keys or entries. Its own comes first. */
+  /**
+   * The orders in which values equal to `value` were found, as permutations of its keys or entries.
+   * Its own order comes first.
+   */
   ordersOf(value: number): readonly (readonly number[])[] {
     return this.#orders.getOrInsertComputed(value, () => {
       const own = this.#keysOf(value);
       const orders = [value, ...this.#equalTo(value)].map((other) => {
         const left: (string | number | undefined)[] = [...own];
-        // A Set can have equal members.
+        // Each key is used up once it is matched, because a Set can have several members with equal
+        // data.
         return this.#keysOf(other).map((key) => {
           const index = left.indexOf(key);
           left[index] = undefined;
@@ -69,7 +84,7 @@ export class FoundOrders {
     return isFound;
   }
 
-  /** What identifies the keys of a record, or the entries of a Set or a Map. */
+  /** Identifiers for the keys of a record, or for the entries of a Set or a Map, in order. */
   #keysOf(value: number): readonly (string | number)[] {
     const tuples = this.#tuples;
     if (tuples.isRecord(value)) return tuples.partsOf(tuples.partOf(value, 0));

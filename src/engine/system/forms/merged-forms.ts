@@ -12,35 +12,47 @@ import type { StateSlots } from '../state-slots.ts';
 const stepsPerSlice = 1_000;
 
 /**
- * Checks that a search was right to merge states and messages with equal data: from each merged form, every event that the
- * search has found must have the same result, and lead to forms that are merged again.
+ * Checks that a search was right to merge states and messages with equal data. They can still
+ * differ in their representation ("form"), such as the order of keys. From each form of a state,
+ * every event that the search has found must have the same result, and lead to states that are
+ * merged again.
  *
- * No step is needed if the forms differ only in the order of keys, and no chart can read it: see `ignoresKeyOrder`.
- * If the forms are too many, each step is compared with at least one other form, and then with more in turn.
+ * No step is needed if the forms differ only in the order of keys, and no chart can read that
+ * order: see `ignoresKeyOrder`. If there are too many forms, each step is compared with at least
+ * one other form, and then with more in turn.
  *
- * Source: Moore, "Gedanken-experiments on Sequential Machines", 1956.
- * Cost: nothing when all data was found in a single form; otherwise one local step for each form of a state and form of an
- * event, but at most as many as the search took, and the `extraStepsMax` of the policies.
+ * Source: Moore, "Gedanken-experiments on Sequential Machines", 1956. Cost: nothing when all data
+ * was found in a single form; otherwise one local step for each form of a state and form of an
+ * event, but at most as many as the search took, plus the `extraStepsMax` of the policies.
  */
 export class MergedForms {
   readonly #stateSlots: StateSlots;
-  /** Whether a chart or a property distinguishes merged forms. Then repeat the search with the same `Merging`. */
+  /**
+   * Whether a chart or a property distinguishes states that the search has merged. If so, repeat
+   * the search with the same `Merging` object, which now keeps them apart.
+   */
   isRefuted = false;
   #made = 0;
   #needed = 0;
-  /** The number of steps that the search had taken when it was last compared. */
+  /** The number of steps that the search had computed at the last comparison. */
   #searched = -1;
   #isWhole = false;
   #earlyAt = 3000;
   #isPauseDue: (() => boolean) | undefined;
-  /** Whether no steps were compared, so that some forms weren't found. */
+  /**
+   * Whether merging was justified by analyzing the code instead of comparing steps. Some
+   * representations of states then haven't been found.
+   */
   #isProved = false;
 
   constructor(stateSlots: StateSlots) {
     this.#stateSlots = stateSlots;
   }
 
-  /** How much has been compared. Merging is established, not assumed, if nothing is left to compare. */
+  /**
+   * How many comparisons were made and how many are needed. If all were made, merging is verified
+   * instead of assumed.
+   */
   get comparison(): Comparison {
     let made = this.#made;
     let needed = this.#needed;
@@ -57,7 +69,8 @@ export class MergedForms {
   }
 
   /**
-   * Compares what is new. It pauses regularly, and you may abandon it.
+   * Runs the comparisons for the steps and evaluations since the last call. It pauses regularly,
+   * and you may abandon it.
    *
    * @param comparesAll - Whether to compare more than a sample. Default: what the `Merging` says.
    */
@@ -68,10 +81,11 @@ export class MergedForms {
     this.#isPauseDue = isPauseDue;
     const { queries, merging } = this.#stateSlots;
     for (const query of queries) query.askAgain();
-    // Whether a property lists keys decides whether all forms are needed.
+    // This comes first: if a property lists the keys of a record, all representations of the states
+    // must be found.
     yield* this.#watchRuns(this.#foundOrders());
     if (!this.isCurrent || (comparesAll && !this.#isWhole)) yield* this.#compareSteps(comparesAll);
-    // The comparison of steps finds further forms.
+    // Collect the orders again, because comparing steps finds more representations.
     const found = this.#foundOrders();
     if (!this.isRefuted) yield* this.#watchRuns(found);
     for (const query of this.isRefuted ? [] : queries)
@@ -89,14 +103,18 @@ export class MergedForms {
   *compareEarly(stateCount: number): Pausable<void> {
     if (stateCount < this.#earlyAt) return;
     this.#earlyAt = 3 * stateCount;
-    // If most states need new steps, a look at all steps takes too long for what it can save.
+    // If most states need new steps, going through all steps costs more than an early restart would
+    // save.
     if (!this.#isMerged || 4 * this.#stepsTaken > stateCount) return;
     const limit = Math.min(this.#stepsTaken, this.#extraStepsMax / 4);
     if (this.#made >= limit || this.#tables.every(({ isMergeProved }) => isMergeProved)) return;
     yield* this.#compareUpTo(limit);
   }
 
-  /** What a property lists matters only if some data has several orders. */
+  /**
+   * Finds out which records, Sets and Maps the properties list. Skipped if all data was found in a
+   * single order.
+   */
   *#watchRuns(found: FoundOrders): Pausable<void> {
     const queries = this.#stateSlots.queries.filter(({ hasUnwatchedRuns }) => hasUnwatchedRuns);
     if (queries.length === 0 || !found.hasVariants) return;
@@ -125,7 +143,8 @@ export class MergedForms {
     const searched = this.#stepsTaken;
     const tables = this.#tables;
     const isMerged = this.#isMerged;
-    // A record can travel from any chart to any other, so all have to ignore the order.
+    // A record can be sent from any chart to any other, so all charts must be proved to ignore the
+    // order of keys.
     this.#isProved =
       isMerged &&
       !comparesAll &&
@@ -144,7 +163,7 @@ export class MergedForms {
     finish(this.compare(comparesAll));
   }
 
-  /** Counts the steps that are left to compare, and takes none. */
+  /** Counts the steps that are left to compare, without computing any. */
   count(): void {
     if (this.#tables.some(({ isOutdated }) => isOutdated)) this.isRefuted = true;
     else if (this.#isMerged) finish(this.#compareUpTo(this.#made));
@@ -165,7 +184,10 @@ export class MergedForms {
     return ![...this.#tables, this.#stateSlots.messageTable].every(({ areSingle }) => areSingle);
   }
 
-  /** Whether a property has to know in which orders values can occur. */
+  /**
+   * Whether a property lists the keys of a record, so that every order in which values can occur
+   * must be found.
+   */
   get #needsAllForms(): boolean {
     return this.#stateSlots.queries.some(({ listsKeys }) => listsKeys);
   }
@@ -183,7 +205,8 @@ export class MergedForms {
 
   *#compareUpTo(limit: number): Pausable<void> {
     let pauseAt = this.#made + stepsPerSlice;
-    // Each round can find new forms, and takes twice as many steps for each trial as the one before.
+    // Each round can find new representations, and makes twice as many comparisons for each trial
+    // as the round before.
     for (let tries = 1, before = -1; before < this.#made; tries *= 2) {
       before = this.#made;
       this.#needed = 0;
@@ -202,7 +225,7 @@ export class MergedForms {
     }
   }
 
-  /** The steps of all roles and monitors that don't distinguish forms, as far as is known. */
+  /** The steps to compare, for each role and monitor whose states are still merged. */
   *#trials(): Generator<readonly [trial: Trial, owner: string]> {
     const { merging, messageTable } = this.#stateSlots;
     const emitted = (from: ProcessTable, step: LocalStep) =>
@@ -222,7 +245,8 @@ export class MergedForms {
     let first: string | undefined;
     let left = tries;
     for (let state = 0; state < stateCount(); state += 1) {
-      // The first form of both has been compared with itself.
+      // Skip the first representation of the state with the first representation of the event. That
+      // pair gives the result that all others are compared with.
       for (let event = counts[state] ?? Number(state === 0); event < eventCount(); event += 1) {
         if (left === 0) return;
         left -= 1;
@@ -242,7 +266,8 @@ function resultOf({ take }: Trial, state: number, event: number): string {
   try {
     return take(state, event);
   } catch (error) {
-    // The search has not seen this error yet. It will report it when it reaches this form.
+    // The search hasn't seen this error yet. The error counts as a different result, so the
+    // repeated search reaches this state and reports it.
     return String(error);
   }
 }

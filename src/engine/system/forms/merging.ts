@@ -1,8 +1,14 @@
-/** A message, an observation or a durable context, identified in two ways. */
+/**
+ * A message, an observation or a durable context, identified both by its data and by its exact
+ * representation ("form").
+ */
 export interface Form {
-  /** The value as data. Values with the same key are equal, but a chart may still distinguish them. */
+  /**
+   * Identifies the value's data. Values with the same key are equal, but a chart may still
+   * distinguish them, for example by the order of keys.
+   */
   readonly key: string;
-  /** Everything a chart can observe of the value. Nothing distinguishes two values of the same form. */
+  /** Identifies everything that a chart can observe of the value, including the order of keys. */
   readonly form: string;
 }
 
@@ -22,7 +28,7 @@ export interface Comparison {
  * repeated, and the states of its role and the messages to it are merged no longer.
  */
 export class Merging {
-  /** Whether all merged forms are compared, however many there are. */
+  /** Whether all representations of merged states are compared, however many there are. */
   readonly comparesAll: boolean;
   readonly #apart: Set<string> | undefined;
 
@@ -31,15 +37,18 @@ export class Merging {
     this.comparesAll = comparesAll;
   }
 
-  /** Merges nothing, as is right for code that follows a single path. */
+  /** Merges nothing. Use it for code that follows a single path. */
   static readonly none = new Merging(undefined, false);
 
-  /** Merges equal data. */
+  /** Merges states and messages that have equal data. */
   static ofData(comparesAll = false): Merging {
     return new Merging(new Set(), comparesAll);
   }
 
-  /** The roles and monitors that distinguish forms, by name. */
+  /**
+   * The names of the roles and monitors whose states aren't merged, because some code distinguishes
+   * equal ones.
+   */
   get apart(): readonly string[] {
     return [...(this.#apart ?? [])];
   }
@@ -55,18 +64,25 @@ export class Merging {
   }
 }
 
-/** The forms in which a search has found the messages to a role or a monitor, or its durable contexts. For states, see `ChartStates`. */
+/**
+ * The representations ("forms") in which a search has found the messages to a role or a monitor, or
+ * its durable contexts. Forms of one value have equal data, but may differ in the order of keys.
+ * For states, see `ChartStates`.
+ */
 export class Forms<Value extends Form> {
   readonly owner: string;
   readonly #merging: Merging;
   readonly #isMerged: boolean;
-  /** The number of each value, by each of its forms and by the text that identifies it. Keys differ from forms. */
+  /**
+   * The number of each value, keyed by each of its `form` texts and, if values are merged, by its
+   * `key`. No key equals a form.
+   */
   readonly #numbers = new Map<string, number>();
   readonly #values: Value[][] = [];
-  /** A step asks for the number of its result several times. */
+  /** Caches the last lookup, because a step looks up its result several times. */
   #last: string | undefined;
   #lastNumber = 0;
-  /** Whether all data was found in a single form, so that nothing was merged. */
+  /** Whether each value was found in only one representation, so that nothing was merged. */
   areSingle = true;
 
   constructor(owner: string, merging: Merging) {
@@ -75,13 +91,15 @@ export class Forms<Value extends Form> {
     this.#isMerged = merging.merges(owner);
   }
 
-  /** The text that identifies a value in this search. Registers its form. */
+  /** Registers a value, and returns the text that identifies it in this search. */
   meet(value: Value): string {
     this.numberOf(value);
     return this.#isMerged ? value.key : value.form;
   }
 
-  /** The number of a value, counted from 0. Merged values have the same number. Registers its form. */
+  /**
+   * Registers a value, and returns its number, counted from 0. Merged values have the same number.
+   */
   numberOf(value: Value): number {
     if (value.form !== this.#last) {
       this.#lastNumber = this.#numbers.get(value.form) ?? this.#add(value);
@@ -103,18 +121,24 @@ export class Forms<Value extends Form> {
     return number;
   }
 
-  /** The text that would identify a value in a new search. Registers its form. */
+  /**
+   * Registers a value, and returns the text that would identify it if the search started again.
+   * That differs from {@link meet} once the owner's values are no longer merged.
+   */
   textNow(value: Value): string {
     this.meet(value);
     return this.#merging.merges(this.owner) ? value.key : value.form;
   }
 
-  /** The forms of each value. */
+  /** For each value, the representations in which it was found. */
   get all(): Iterable<readonly Value[]> {
     return this.#values;
   }
 
-  /** All forms merged with a value, including its own. The list grows when more are found. */
+  /**
+   * All representations that are merged with a value, including its own. The list grows when more
+   * are found.
+   */
   like(value: Value): readonly Value[] {
     const text = this.#isMerged ? value.key : value.form;
     const number = value.form === this.#last ? this.#lastNumber : this.#numbers.get(text);
@@ -122,15 +146,21 @@ export class Forms<Value extends Form> {
   }
 }
 
-/** A step that the search has taken once for several merged forms of a state, of an event, or of both. */
+/**
+ * A step that the search has computed once, although its state or its event has several merged
+ * representations. It must have the same result for all of them.
+ */
 export interface Trial {
-  /** The number of forms of each. They can grow. */
+  /** The numbers of representations of the state and of the event. Both can grow. */
   readonly stateCount: () => number;
   readonly eventCount: () => number;
-  /** The number of steps that it takes from each form. Default: 1. */
+  /** The number of steps that one comparison computes. Default: 1. */
   readonly stepCount?: number;
-  /** For each form of the state, the number of forms of the event that were compared. */
+  /** For each representation of the state, how many representations of the event were compared. */
   readonly counts: number[];
-  /** Takes the step from one form with another, and gives its result as text. */
+  /**
+   * Computes the step for the representations of the state and of the event at these indices, and
+   * returns its result as text.
+   */
   readonly take: (state: number, event: number) => string;
 }

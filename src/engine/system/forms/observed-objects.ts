@@ -10,14 +10,15 @@ import type { LocalState } from '../../statechart/local-state.ts';
 import type { LocalStep } from '../../statechart/local-step.ts';
 import type { EventData } from '../action.ts';
 
-/** An observed object is replaced by at most this many equal ones in turn. */
+/** The maximum number of equal objects that are tried in place of one field of an observation. */
 const equalsMax = 4;
 
 /**
- * A process may observe one object twice, but a monitor gets two copies. So this repeats a step of the monitor as if each
- * object that it has stored had come again.
+ * Requires that a monitor doesn't depend on the identity of observed objects. A process may emit
+ * the same object twice, but the monitor gets two copies. So this repeats the monitor's step with
+ * the equal objects from its context in place of the event's fields.
  *
- * @throws FaultlineError `FL107` if that has another result.
+ * @throws FaultlineError `FL107` if that changes the result.
  */
 export function requireNoIdentity(
   { id, chart }: MonitorDeclaration,

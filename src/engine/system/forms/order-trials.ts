@@ -4,18 +4,21 @@ import { shownNumber, type FoundOrders } from './found-orders.ts';
 import type { Comparison } from './merging.ts';
 import { Reordering, type ReorderingOptions } from './reordering.ts';
 
-/** The maximum number of runs with other orders, besides one for each run of the property that saw an order. */
+/**
+ * The maximum number of evaluations with other orders of keys, in addition to one for each
+ * evaluation that saw an order.
+ */
 const runsMax = 50_000;
-/** The comparison pauses after this many runs. */
+/** The comparison pauses after this many evaluations of the property. */
 const runsPerSlice = 200;
 
-/** The property whose runs {@link OrderTrials} repeats. */
+/** The property that {@link OrderTrials} evaluates with other orders of keys. */
 export interface OrderedProperty {
-  /** The result for some states, or undefined for an error. */
+  /** The property's result for some states, or undefined if it throws. */
   readonly resultOf: (states: readonly Int32Array[], order: Reordering) => unknown;
-  /** Whether the last run has read a Set or a Map from states that are merged. */
+  /** Whether the last evaluation has read a Set or a Map from a merged state. */
   readonly readsMergedEntries: () => boolean;
-  /** Called if the order of a Set or a Map in the last run has changed the result. */
+  /** Called if another order of a Set or a Map has changed the result of the last evaluation. */
   readonly onEntryOrder: () => void;
 }
 
@@ -30,25 +33,34 @@ export interface OrderedProperty {
  * Cost: nothing if each listed value was found in one order. Otherwise one run for each combination, up to a limit.
  */
 export class OrderTrials {
-  /** How many combinations there are, and how many were tried. */
+  /** How many combinations of orders there are, and how many were tried. */
   comparison: Comparison = { made: 0, needed: 0 };
   /** Whether the property has listed the keys of a record. */
   listsKeys = false;
-  /** See `ReorderingOptions`. */
+  /**
+   * Whether the property gets plain copies of records instead of proxies: see
+   * `ReorderingOptions.isEager`.
+   */
   isEager = false;
   readonly #property: OrderedProperty;
-  /** The numbers of the values that it has listed. */
+  /** The numbers of the records, Sets and Maps that the property has listed. */
   readonly #listed = new Set<number>();
-  /** The runs that saw an order. */
+  /** The states of the evaluations in which the property listed keys or entries. */
   readonly #runs = new Runs();
-  /** What the last comparison was based on. */
+  /**
+   * The numbers of evaluations and of found values at the last comparison. If they are unchanged,
+   * there is nothing new to compare.
+   */
   #compared = '';
 
   constructor(property: OrderedProperty) {
     this.#property = property;
   }
 
-  /** Keeps a run in which the property has listed these values. */
+  /**
+   * Keeps the states of an evaluation in which the property has listed the keys or entries of these
+   * values.
+   */
   add(states: readonly Int32Array[], listed: ReadonlySet<object>): void {
     for (const value of listed) {
       this.#listed.add(shownNumber(value));
@@ -57,7 +69,10 @@ export class OrderTrials {
     this.#runs.add(states);
   }
 
-  /** Tries the combinations, with pauses. Returns whether the order of keys in a record changes a result. */
+  /**
+   * Evaluates the property with the combinations of orders, pausing regularly. Returns whether the
+   * order of keys in a record changes a result.
+   */
   *compare(found: FoundOrders, comparesAll: boolean): Pausable<boolean> {
     if (this.#runs.count === 0) return false;
     const basis = `${this.#runs.count} ${found.formCount}`;
@@ -69,7 +84,8 @@ export class OrderTrials {
     let dependsOnKeys = false;
     let count = 0;
     for (const states of hasOthers ? this.#runs : []) {
-      // One run with very many combinations must leave some of the limit to the others.
+      // One evaluation gets at most half of the remaining limit, so that one with very many
+      // combinations leaves room for the others.
       const share = Math.max(1, (limit - this.comparison.made) / 2);
       dependsOnKeys = yield* this.#compareRun({ states, found, share, isSeparate: false });
       if (dependsOnKeys) break;
@@ -90,7 +106,8 @@ export class OrderTrials {
     };
     let choices = new Choices(true);
     let first = attempt(choices);
-    // The search has seen each order of a Set or a Map whose states it keeps apart.
+    // If the states aren't merged, the search has already visited each order of their Sets and
+    // Maps. So only the keys of records are varied.
     if (choices.count > 1 && !property.readsMergedEntries()) {
       first = attempt((choices = new Choices(false)));
     }
@@ -111,15 +128,19 @@ export class OrderTrials {
       made: this.comparison.made + made,
       needed: this.comparison.needed + needed,
     };
-    // Equal values are one object for a property, but charts may have written each in another order.
+    // The property gets one object for equal values, but charts may have written each of them in a
+    // different order. So try them separately, too.
     return needed > 0 && first.isAliased && (yield* this.#compareRun({ ...run, isSeparate: true }));
   }
 }
 
-/** The states or steps that a property was asked about. */
+/** A compact list of the states or steps on which a property was evaluated. */
 export class Runs {
   count = 0;
-  /** For each run: the number of states, and for each its length and its slots. */
+  /**
+   * For each evaluation: the number of states (1 or 2), and then the slot count and the slots of
+   * each state.
+   */
   readonly #cells = new IntList();
 
   add(states: readonly Int32Array[]): void {
@@ -154,7 +175,10 @@ interface RepeatedRun {
   readonly isSeparate: boolean;
 }
 
-/** The orders that one run chooses, in the sequence in which the property lists values. */
+/**
+ * Enumerates combinations of orders by backtracking. It holds one choice for each value that the
+ * property lists in an evaluation.
+ */
 class Choices {
   readonly #variesEntries: boolean;
   readonly #made: { index: number; readonly count: number; readonly isOfEntries: boolean }[] = [];
@@ -164,12 +188,12 @@ class Choices {
     this.#variesEntries = variesEntries;
   }
 
-  /** The number of combinations of the values that the last run has listed. */
+  /** The number of combinations of orders for the values that the last evaluation has listed. */
   get count(): number {
     return this.#made.reduce((product, { count }) => product * count, 1);
   }
 
-  /** Whether the last run has changed the order of a Set or a Map. */
+  /** Whether the last evaluation used another order for a Set or a Map. */
   get movesEntries(): boolean {
     return this.#made.some(({ index, isOfEntries }) => isOfEntries && index > 0);
   }

@@ -31,8 +31,9 @@ interface FormParts extends ProcessParts {
 }
 
 /**
- * Lists the steps of one process that must agree between the forms of a merged state, such as two orders of the same keys.
- * Restarts must agree, too, so it also keeps the forms of the durable contexts.
+ * Lists the steps of one process that must agree between the representations of a merged state,
+ * such as two orders of the same keys. Restarts must agree, too, so the class also keeps the
+ * representations of the durable contexts.
  */
 export class ProcessForms {
   readonly #declaration: ProcessDeclaration;
@@ -47,9 +48,12 @@ export class ProcessForms {
   /** Whether the process can crash in the middle of a step. */
   readonly #isCut: boolean;
   readonly #recovered: Forms<Recovered>;
-  /** The durable contexts found so far, by form. */
+  /** The durable contexts found so far, keyed by their exact representation. */
   readonly #durables = new Map<string, Recovered>();
-  /** How many merged forms of a durable context were compared at each time: see `Trial`. */
+  /**
+   * For each durable context and clock time, the progress in comparing the restarts from its
+   * representations: see `Trial.counts`.
+   */
   readonly #restartsCompared = new Map<Recovered, Map<number, number[]>>();
 
   constructor(parts: FormParts) {
@@ -66,17 +70,25 @@ export class ProcessForms {
     this.#recovered = new Forms(parts.declaration.role, parts.merging);
   }
 
-  /** Whether the search found every state in a single form, so that nothing was merged. */
+  /**
+   * Whether each state and durable context was found in only one representation, so that nothing
+   * was merged.
+   */
   get areSingle(): boolean {
     return this.#steps.states.areSingle && this.#recovered.areSingle;
   }
 
-  /** The durable parts that crashes have left, in each form in which they were found. */
+  /**
+   * The durable contexts that crashes have left, in each representation in which they were found.
+   */
   get recovered(): readonly Context[] {
     return [...this.#recovered.all].flat().map(({ recovered }) => recovered);
   }
 
-  /** The steps to compare between merged forms. */
+  /**
+   * The steps and restarts to repeat from each representation of a merged state, to verify that all
+   * of them behave alike.
+   */
   *trials(messageTable: MessageTable, emitted: EmittedText): Generator<Trial> {
     yield* this.#steps.trials({
       formsOf: (given) =>
@@ -95,7 +107,8 @@ export class ProcessForms {
       take: (state, trigger) => this.#chartSteps.attempt(state, trigger, this.#stepper.once),
       textOf: (step) => this.#textNow(step, emitted),
       joinsStimuli: this.#declaration.policy.comparison.joinsStimuli,
-      // The context that a crash would leave, the processes that the timers await, and the stimuli.
+      // Also compare what is computed outside of steps: the durable context, the processes that the
+      // timers await, and the stimuli.
       restingText: (state) => {
         const context = state.snapshot.context as Context;
         const awaited = state.timers.map((timer) => this.#timers.awaitedIn(state, timer));
@@ -126,7 +139,7 @@ export class ProcessForms {
     }
   }
 
-  /** A clock for each time at which the process can restart, by the ticks that it shows. */
+  /** One clock for each time at which the process can restart, keyed by that time in ticks. */
   #restartClocks(): ReadonlyMap<number, Clock> {
     if (!hasClocks(this.#model)) return new Map([[0, freeClock]]);
     return new Map(
@@ -137,7 +150,8 @@ export class ProcessForms {
   /** The results of a step as text. Results that a new search would merge have the same text. */
   #textNow(step: LocalStep, emitted: EmittedText): string {
     const { taken, timersBefore, timersStarted, emissions } = step;
-    // Steps are compared only while states are merged, so the number stands for the data. Asking for it notes the form.
+    // Steps are only compared while states are merged, so equal numbers mean equal data. Looking
+    // the number up also registers the new representation.
     const number = this.#steps.numberAfter(step);
     if (!taken) return 'ignored';
     const written = this.#isCut ? emissions.map(({ context }) => this.#durableNow(context)) : [];
@@ -145,8 +159,8 @@ export class ProcessForms {
   }
 
   /**
-   * The durable context after a crash, as text of the same kind. Empty when the model has no
-   * crashes.
+   * The durable part of a context as text. Contexts that a new search would merge have the same
+   * text. Empty when the model has no crashes.
    */
   #durableNow(context: Context): string {
     if (this.#model.faults.crash === undefined) return '';
@@ -164,7 +178,10 @@ export class ProcessForms {
     return this.#durables.getOrInsertComputed(form, () => ({ recovered, key, form }));
   }
 
-  /** The canonical text of a durable context. Throws `FL202` unless JSON keeps it. */
+  /**
+   * The canonical text of a durable context. Throws `FL202` if the context doesn't survive a round
+   * trip through JSON.
+   */
   requireJson(durable: Context): string {
     return requireJson(durable, `the durable context of ${this.#declaration.id}`);
   }

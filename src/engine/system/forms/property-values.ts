@@ -23,13 +23,16 @@ type SharedOrder = 'written' | `${'keys' | 'entries'} ${'ascending' | 'descendin
 
 /** How a property sees the data of a state. */
 export interface Showing {
-  /** Default: as written. */
+  /** The order of keys and entries. Default: as the charts have written them. */
   order?: KeyOrder | undefined;
-  /** Default: each as itself. */
+  /** Which constants are replaced by copies. Default: none. */
   constants?: ConstantsAs | undefined;
 }
 
-/** The order of both keys and entries in one copy: 1 is ascending, -1 descending, and 0 as written. */
+/**
+ * How to sort the keys of records and the entries of Sets and Maps: 1 is ascending, -1 descending,
+ * and 0 keeps the original order.
+ */
 interface Arrangement {
   readonly index: number;
   readonly keys: number;
@@ -44,7 +47,10 @@ const arrangements: Readonly<Record<SharedOrder, Arrangement>> = {
   'entries descending': { index: 4, keys: 0, entries: -1 },
 };
 
-/** What a state may contain has been decided before. */
+/**
+ * Options that accept any value. The data of a state was already validated when the state was
+ * stored.
+ */
 const anything: Source = {
   where: () => 'a state that a property reads',
   classes: new Set(),
@@ -52,34 +58,45 @@ const anything: Source = {
 };
 
 /**
- * The data of states as properties see it: frozen, and equal values are one object, wherever they come from. A constant is the
- * exception: it is the very object that the chart has.
+ * The data of states as properties see it. It is frozen, and equal values are the same object,
+ * wherever they come from. Constants, which also exist outside the states, are the exception: a
+ * property gets the very object that the chart has.
  *
- * Sets and Maps have the order that they have in the state. Keys of records keep the order in which they were first written.
- * The other orders are for asking a property again.
+ * Sets and Maps have the order that they have in the state. Keys of records keep the order in which
+ * they were first written. Other orders are only used to test whether a property depends on the
+ * order.
  */
 export class PropertyValues {
   readonly table: ValueTable;
   readonly constants: ShownConstants;
-  /** Whether any value since this was last set to false contains keys or entries that can have another order. */
+  /**
+   * Whether a property has read keys or entries that could be in another order, since this flag was
+   * last reset.
+   */
   hasOrder = false;
   /** Counts the records, lists and other objects that properties have read. */
   objectsRead = 0;
-  /** Counts those that contain a constant. */
+  /** Counts the objects that properties have read and that contain a constant. */
   constantsRead = 0;
   /** Counts the times that {@link trim} has replaced all objects. */
   generation = 0;
-  /** While it is set, properties see what it returns for each value: see `AgeProbes`. */
+  /**
+   * If set, transforms each value before a property sees it. `AgeProbes` uses this to change
+   * timestamps.
+   */
   lens: ((value: unknown, source: string | number) => unknown) | undefined;
   readonly #tuples: Tuples;
   readonly #shared: SharedValues;
   readonly #objectsMax: number;
-  /** The result of {@link #arranged} for a number and the index of an arrangement. */
+  /** Caches {@link #arranged}, keyed by the number of the value and the index of the sort order. */
   readonly #arrangedAs = new PairMap();
   /** The texts by which the entries of Sets and Maps are sorted. Numbers would depend on the order of the search. */
   readonly #texts = new Map<number, string>();
 
-  /** @param comeBack - Whether many states have the same values. If not, keeping their objects only burdens the heap. */
+  /**
+   * @param comeBack - Whether many states share the same values. If they don't, fewer objects are
+   * cached, to spare the heap.
+   */
   constructor(table: ValueTable, comeBack: boolean) {
     this.#objectsMax = comeBack ? 2 ** 13 : 2 ** 8;
     this.table = table;
@@ -88,19 +105,27 @@ export class PropertyValues {
     this.#shared = new SharedValues(table);
   }
 
-  /** The number of any value, in which no constant is marked. */
+  /**
+   * The number of a value as plain data, which doesn't distinguish a constant from an equal copy.
+   */
   numberOf(value: unknown): number {
     return this.table.numberOf(value, anything);
   }
 
-  /** The number of a context, or of its field with a key, in which the constants are marked. */
+  /**
+   * The number of a context, or of its field `key`. Unlike {@link numberOf}, it distinguishes a
+   * constant from an equal copy.
+   */
   markedNumberOf(context: Readonly<Record<string, unknown>>, key: string | undefined): number {
     if (key !== undefined) return this.constants.marked(context[key], this.numberOf(context[key]));
     const number = this.numberOf(context);
     return this.#tuples.isRecord(number) ? this.constants.markedInside(context, number) : number;
   }
 
-  /** What identifies the value with a number. It is the same for equal values, if they have the same constants and order of entries. */
+  /**
+   * Normalizes the number of a value, so that the order of keys in records doesn't matter.
+   * Constants and the order of Sets and Maps still do.
+   */
   answerOf(number: number): number {
     return this.#arranged(number, arrangements.written);
   }
@@ -110,7 +135,7 @@ export class PropertyValues {
     return this.#tuples.has(number, Trait.entryOrder);
   }
 
-  /** Whether a value contains a text, as a key or anywhere else, that passes a test. */
+  /** Whether any string in a value passes a test, including the keys of its records. */
   hasText(number: number, test: (text: string) => boolean): boolean {
     if (number > 0) return this.#tuples.partsOf(number).some((part) => this.hasText(part, test));
     const value = this.#tuples.simpleValue(number);
@@ -125,7 +150,7 @@ export class PropertyValues {
   }
 
   /**
-   * The value to show to a property.
+   * The object or primitive that a property gets for the value with a number.
    *
    * @param source - Names the place in the state from which it comes.
    */
@@ -153,14 +178,17 @@ export class PropertyValues {
     return typeof order === 'string' ? value : order.show(value as object, source);
   }
 
-  /** Frees the objects if they have become many. Call this only between two runs of a property. */
+  /**
+   * Frees the cached objects if there are too many. Call this only between two evaluations of a
+   * property.
+   */
   trim(): void {
     if (!this.#shared.trim(this.#objectsMax)) return;
     this.generation += 1;
     if (this.#texts.size > 2 ** 13) this.#texts.clear();
   }
 
-  /** The number of the same data in another order. */
+  /** The number of a value after sorting its keys or entries. */
   #arranged(number: number, order: Arrangement): number {
     const tuples = this.#tuples;
     const keys = order.keys === 0 ? 0 : Trait.keyOrder;
@@ -194,7 +222,10 @@ export class PropertyValues {
     );
   }
 
-  /** JavaScript lists indices first, whatever the order of writing. */
+  /**
+   * Sorts the keys of a record. Array indices stay in front, because JavaScript always lists them
+   * first.
+   */
   #sortedKeys(keys: number, direction: number): number {
     const tuples = this.#tuples;
     const texts = tuples.partsOf(keys).map((key) => tuples.simpleValue(key) as string);

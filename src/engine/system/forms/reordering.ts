@@ -5,26 +5,33 @@ import { isArrayIndex } from '../../../protocol/values/tuples.ts';
 
 /** How a {@link Reordering} shows values. */
 export interface ReorderingOptions {
-  /** Chooses the order of a record's keys or a collection's entries, as indices into its own. Default: its own order. */
+  /**
+   * Chooses the order of a record's keys or a collection's entries, as a permutation of their
+   * indices. Default: the order is unchanged.
+   */
   readonly orderOf?: (value: object) => readonly number[] | undefined;
-  /** The order that counts as a value's own. Default: as written. */
+  /** The order to which `orderOf` applies. Default: the order in which the value was written. */
   readonly base?: 'entries ascending';
   /** Whether equal values in different places are different objects, so that each can have its own order. */
   readonly isSeparate?: boolean;
-  /** Whether records are plain copies, for a property that notices proxies. All of them then count as listed. */
+  /**
+   * Whether records are plain copies instead of proxies, for a property that notices proxies. The
+   * property is then assumed to list the keys of every record.
+   */
   readonly isEager?: boolean;
 }
 
 /**
- * The data for one run of a property. It notes the values whose order the property sees, and can give them another one.
+ * Wraps the data for one evaluation of a property. It records the values whose order the property
+ * sees, and can reorder them.
  *
- * JavaScript shows the order of a record's keys only through the trap `ownKeys`, so records are proxies. A Set or a Map
- * counts as listed as soon as it is read.
+ * JavaScript shows the order of a record's keys only through the trap `ownKeys`, so records are
+ * proxies. A Set or a Map counts as listed as soon as it is read.
  */
 export class Reordering {
   /** The records, Sets and Maps whose order the property may have seen. */
   readonly listed = new Set<object>();
-  /** Whether one object has been shown in two places. */
+  /** Whether the property has read the same object from two places in the state. */
   isAliased = false;
   readonly #options: ReorderingOptions;
   readonly #bySource = new Map<unknown, unknown>();
@@ -51,7 +58,8 @@ export class Reordering {
 
   #shown(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value;
-    // The property may compare it with `===`, and all who have it see the same order.
+    // A constant is never wrapped. The property may compare it with `===`, and its order is the
+    // same in all states.
     if (isConstant(value)) return value;
     const known = this.#byValue.get(value);
     this.isAliased ||= known !== undefined;
@@ -78,7 +86,8 @@ export class Reordering {
     if (this.#options.isEager === true) {
       return Object.freeze(Object.fromEntries(listKeys().map((key) => [key, read(key)])));
     }
-    // The record is frozen, and a proxy of it would have to return its own parts.
+    // The proxy has an empty target. A proxy of the frozen record would have to return the record's
+    // own values, not wrapped ones.
     return new Proxy(
       {},
       {
@@ -95,7 +104,8 @@ export class Reordering {
 
   #listKeys(record: object): readonly string[] {
     const keys = Object.keys(record);
-    // Indices come first, so the order of the others is free if the last two aren't indices.
+    // Array indices always come first, in ascending order. So the order can only vary if at least
+    // two keys aren't indices.
     return keys.length > 1 && !isArrayIndex(keys.at(-2)!) ? this.#list(record, keys) : keys;
   }
 

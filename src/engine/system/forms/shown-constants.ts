@@ -4,11 +4,17 @@ import { membersOf, objectsIn } from '../../../protocol/values/object-kinds.ts';
 import { isConstant, noteOfValue } from '../../../protocol/values/notes.ts';
 import { Kind, Trait, type Tuples } from '../../../protocol/values/tuples.ts';
 
-/** Which objects a property gets for the constants in a state, and for the values that equal them. By default, each is itself. */
+/**
+ * Which objects a property gets for the constants in a state, and for values that equal a constant.
+ * By default, it gets the original constants.
+ */
 export interface ConstantsAs {
   /** Replaces the number of the value at a place in the state. */
   readonly replace?: (number: number, source: string | number) => number;
-  /** If present, the property gets a copy of each value, with these objects in it. */
+  /**
+   * If present, the property gets a copy of each value, and this map supplies the replacements for
+   * the objects in it.
+   */
   readonly standIns?: Copies;
 }
 
@@ -17,12 +23,15 @@ export interface ConstantsAs {
  * the states, like `Mode.EXCLUSIVE` in a module: see `ValueNote.isConstant`.
  */
 export class ShownConstants {
-  /** Shows each constant as a copy, so that all equal values are one object. */
+  /** Replaces each constant by a copy, so that all equal values are the same object. */
   readonly asCopies: ConstantsAs;
-  /** For a view whose reader can't be asked twice: each constant is itself, and so is each other value with its data. */
+  /**
+   * Keeps each constant, and also uses it for every value that equals it. This is for views whose
+   * reader can't be run twice.
+   */
   readonly asKnown: ConstantsAs;
   readonly #tuples: Tuples;
-  /** The first constant with each canonical number. */
+  /** The first constant that was found for each canonical value. */
   readonly #known = new Map<number, number>();
 
   constructor(tuples: Tuples) {
@@ -34,7 +43,10 @@ export class ShownConstants {
     };
   }
 
-  /** The number of a value in which its constants are marked, given its number as data. */
+  /**
+   * The number of a value with its constants marked, so that they differ from equal copies.
+   * `number` is the value's number as plain data.
+   */
   marked(value: unknown, number: number): number {
     const tuples = this.#tuples;
     const note = noteOfValue(value);
@@ -50,7 +62,7 @@ export class ShownConstants {
   /** Like {@link marked}, but the object itself doesn't count as a constant. */
   markedInside(object: object, number: number): number {
     const members = membersOf(object);
-    // The first part of a record is its keys.
+    // In the tuple of a record, the list of keys comes before the values.
     const first = this.#tuples.lengthOf(number) - members.length;
     return this.#withParts(number, (part, at) =>
       at < first ? part : this.marked(members[at - first], part),
@@ -66,13 +78,16 @@ export class ShownConstants {
   }
 
   /**
-   * The constants in some values whose data, or a part of it, also occurs outside them.
+   * The constants in some values whose data, or a part of it, also occurs outside that constant.
    *
-   * Cost: a look at each part of the values.
+   * Cost: one visit to each part of the values.
    */
   ambiguousIn(values: readonly number[]): readonly number[] {
     const tuples = this.#tuples;
-    /** For each canonical number, the constants that contain it. 0 stands for the rest. */
+    /**
+     * For each canonical value, the constants that contain it. 0 means that it also occurs outside
+     * any constant.
+     */
     const owners = new Map<number, Set<number>>();
     const visit = (number: number, owner: number): void => {
       if (number < 0 || tuples.kindOf(number) === Kind.keys) return;
@@ -85,7 +100,10 @@ export class ShownConstants {
     return [...new Set(shared)].filter((owner) => owner !== 0);
   }
 
-  /** A value in which the constants that pass a test are copies. Equal copies are one object. */
+  /**
+   * The number of a value after replacing the constants that pass `isCopied` by copies. Equal
+   * copies are the same object.
+   */
   copying(number: number, isCopied: (constant: number) => boolean = () => true): number {
     const tuples = this.#tuples;
     if (!tuples.has(number, Trait.constant)) return number;
@@ -95,10 +113,10 @@ export class ShownConstants {
   }
 
   /**
-   * A value in which all parts with the data of some constants are these constants.
+   * The number of a value after replacing each part that equals a chosen constant by that constant.
    *
-   * @param chosen - The constant for each canonical number.
-   * @param keepsOthers - Whether another constant with the same data stays itself.
+   * @param chosen - The constant for each canonical value.
+   * @param keepsOthers - Whether other constants with the same data stay unchanged.
    */
   unified(number: number, chosen: ReadonlyMap<number, number>, keepsOthers = false): number {
     const tuples = this.#tuples;
@@ -113,7 +131,10 @@ export class ShownConstants {
     );
   }
 
-  /** Copies of all data, in which some constants are replaced by objects that nobody knows. */
+  /**
+   * A map for copying values, in which the given constants are copied like ordinary data. All other
+   * constants keep their identity.
+   */
   standInsFor(constants: readonly number[]): Copies {
     const hidden = objectsIn(
       constants.map((one) => this.#tuples.simpleValue(this.#tuples.partOf(one, 1))),

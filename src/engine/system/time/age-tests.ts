@@ -19,7 +19,7 @@ import { endOfWait, type Wait } from './clock-reads.ts';
 
 /** A call of the user's code that can be repeated with other times. */
 export interface RepeatableCall {
-  /** The name of the call for users: `the step of row on "take"`. */
+  /** A description of the call for error messages, such as `the step of row on "take"`. */
   readonly what: string;
   /** The data that the call gets. */
   readonly input: unknown;
@@ -29,11 +29,14 @@ export interface RepeatableCall {
   readonly predicate?: {
     readonly index: number;
     /**
-     * Whether the predicate reads more data with other times. A window of ages may then matter only for some of that
-     * data.
+     * Whether the predicate reads more data when the timestamps are changed. A range of ages may
+     * then affect its result only for some values of that data.
      */
     readonly readsFurther: boolean;
-    /** A constraint only cuts off states, so a search needn't last until its result changes. */
+    /**
+     * Whether the predicate is a constraint. A constraint only cuts off states, so a search needn't
+     * run long enough for its result to change.
+     */
     readonly isConstraint: boolean;
   };
   /** What the clock shows, if the call reads it. */
@@ -56,7 +59,7 @@ export interface CallResult {
   readonly branch?: string;
 }
 
-/** A call with the times that it gets and returns in the search. */
+/** A call, with the timestamps in its input and its result from the search. */
 interface Tested extends RepeatableCall {
   readonly times: readonly FieldTime[];
   readonly split: SplitData;
@@ -66,30 +69,48 @@ const minuteMs = 60_000;
 const hourMs = 3_600_000;
 const dayMs = 86_400_000;
 
-/** Each open gap is made longer by one tick and by ten years. */
+/** The largest amount by which the tests lengthen a gap between timestamps: ten years. */
 const farMs = 3650 * dayMs;
 /**
- * In a call with new data, an open gap is made longer by each number of ticks up to this, and then by numbers that grow
- * by half.
+ * For a call with new data, the tests lengthen a gap between timestamps by each number of ticks up
+ * to this one, and then by amounts that grow by 50% each.
  */
 const nearTicks = 16;
 const ticksForNewData = growing(multiples(1, nearTicks), 1.5, 1000);
-/** The first gap between two fields gets each length up to 64 ticks. Then lengths grow by a tenth, and later they double. */
+/**
+ * The ticks by which the tests lengthen a gap between two fields that they see for the first time:
+ * each number up to 64, then amounts that grow by 10%, and from 1,000 on amounts that double.
+ */
 const ticksForNewFields = growing(growing(multiples(1, 64), 1.1, 1000), 2, 2 ** 22);
-/** If moving only some times by years changes nothing, they are moved by each of these numbers of ticks. */
+/**
+ * The ticks by which the tests move a subset of the timestamps if moving it by years changes
+ * nothing. They can reveal a range of ages with another result.
+ */
 const ticksForWindows = growing([nearTicks], 2, 256);
-/** Up to this many open gaps are made longer in every combination. */
+/**
+ * If a call has at most this many inexact gaps between its timestamps, the tests lengthen every
+ * combination of them.
+ */
 const combinedGapsMax = 4;
-/** A call that gets more different times probably keeps a list that grows forever. */
+/**
+ * The maximum number of distinct timestamps in a call's input. A call with more probably keeps a
+ * list that grows forever.
+ */
 const timesMax = 24;
-/** A call is repeated 24 years later. That is after the real dates of today, and before 2^31 seconds. */
+/**
+ * The shift for repeating a call at another date: about 24 years. The resulting date is after
+ * today's, and before 2^31 seconds since 1970.
+ */
 const laterMs = 8766 * dayMs + 17 * hourMs + 47 * minuteMs + 53_000;
-/** The first call of its kind is also repeated at these dates, at which a calendar would schedule something. */
+/**
+ * More shifts for the first call of each kind. They reach dates at which a calendar would schedule
+ * something, such as a full hour.
+ */
 const calendarMs = [
   ...multiples(5 * minuteMs, 11),
   ...multiples(hourMs, 23),
   ...multiples(dayMs, 7),
-  // The first of a month.
+  // This shift reaches the first day of a month.
   20 * dayMs,
   ...multiples(7919, 4),
 ];
@@ -101,24 +122,33 @@ const secondsAndMinutesMs = multiples(minuteMs + 1000, 59);
 /** A result that still changes after this many ticks counts as one that changes forever. */
 const thresholdTicksMax = 10_000;
 /**
- * A result that changes forever may only be computed from recent times. Ages are made exact for it up to this many
- * ticks, and then aging gives up.
+ * If a result never stops changing as a timestamp gets older, ages are made exact up to this many
+ * ticks, in case the search only has recent timestamps there. After that, aging gives up.
  */
 const alwaysTicksMax = 64;
-/** A chart that computes more different sums from old times probably goes on forever. */
+/**
+ * The maximum number of distinct durations that a chart may add to old timestamps. A chart with
+ * more probably never stops producing new ones.
+ */
 const sumsMax = 12;
 
 /**
  * Tests what aging assumes about each call of the user's code:
  *
- * 1. At another date, with all times shifted, the result is the shifted result.
- * 2. With open gaps made longer, the result is the same, with its times moved alike.
- * 3. Each time that the call makes is recent, so that its place among the other times is exact.
+ * 1. If all timestamps and the clock are shifted to another date, the result is shifted likewise.
+ * 2. If the inexact ("open") gaps between timestamps get longer, the result is the same, with its
+ * timestamps moved likewise.
+ * 3. Each timestamp that the call computes is recent, so that its position among the others is
+ * exact.
  *
- * Test 2 finds thresholds, also on several gaps at once. It finds a short and distant window of one time's ages only if zones have reported its ends.
+ * Test 2 finds thresholds, also on several gaps at once. It finds a short and distant range of ages
+ * only if the zone search has reported the ends of that range.
  */
 export class AgeTests {
-  /** The number of calls that were repeated. One with many times counts as several. */
+  /**
+   * The number of repeated calls, as a measure of work. A call with many timestamps counts as
+   * several.
+   */
   count = 0;
   /** The longest time after which a call takes another branch. A search that ends earlier can't see that branch. */
   longest: Wait | undefined;
@@ -126,9 +156,15 @@ export class AgeTests {
   readonly #tick: number;
   /** The kinds of calls that were tested thoroughly. */
   readonly #swept = new Set<string>();
-  /** For each pattern of a call, the lengths of the open gaps with which it was last tested. */
+  /**
+   * For each group of calls that differ only in the gaps between their timestamps, the gap lengths
+   * with which it was last tested.
+   */
   readonly #shortest = new Map<string, readonly number[]>();
-  /** For each kind of call and order of its times, the indices of the moves that cross a threshold: see `#testThresholds`. */
+  /**
+   * For each kind of call and order of its timestamps, the indices of the `partialMoves` that
+   * change its result: see `#testThresholds`.
+   */
   readonly #crossing = new Map<string, readonly number[]>();
   #isBetweenFound = false;
   /**
@@ -200,7 +236,11 @@ export class AgeTests {
     if (gaps.length > 0) this.#testThresholds(ages, tested, gaps, context);
   }
 
-  /** Repeats a call later with the same stored times, and with each gap between them made longer. */
+  /**
+   * Finds how long it takes until a call's result stops changing, and records the longest such
+   * wait. It repeats the call with a later clock, and with each gap between its timestamps made
+   * longer.
+   */
   #noteWaits(call: Tested): void {
     const stretches = sortedTimes(call)
       .slice(0, -1)
@@ -211,7 +251,8 @@ export class AgeTests {
       const shapeAt = (ticks: number) =>
         shapes.getOrInsertComputed(ticks, () => resultAfter(ticks * this.#tick).shape);
       const first = this.longest?.ticks ?? 0;
-      // Data such as a duration never stops changing. Then only the branch counts, which comes first in a shape.
+      // Data such as a computed duration never stops changing. In that case, only compare the
+      // branch that the code takes, which is at the start of the shape.
       const ticks =
         endOfWait((at) => JSON.stringify(shapeAt(at), asText), first) ??
         endOfWait((at) => shapeAt(at)[1], first);
@@ -220,9 +261,10 @@ export class AgeTests {
   }
 
   /**
-   * Looks for a window between the thresholds of two times, as when a lease has expired for its server and is still valid for
-   * its holder. An open gap moves both times together, so the window may be one tick among hundreds. Moving only some of the
-   * times shows where the first threshold is.
+   * Looks for a short period between the thresholds of two timestamps, as when a lease has expired
+   * for its server but is still valid for its holder. Lengthening a gap moves both timestamps
+   * together, so the period may be one tick among hundreds. Moving only some of the timestamps
+   * shows where the first threshold is.
    */
   #testThresholds(ages: Ages, call: Tested, gaps: readonly OpenGap[], context: string): void {
     const { unitMs } = ages;
@@ -241,13 +283,15 @@ export class AgeTests {
       );
       if (beyond === undefined) return false;
       const last = shapeAt(beyond);
-      // With data such as a duration, only the branch counts.
+      // If the result's data never stops changing, as with a computed duration, only compare the
+      // branch that the code takes.
       const isSteady = areSameItems(last, shapeAt(beyond + 1));
       const isCrossed = (shape: SplitData['shape']) =>
         isSteady ? areSameItems(shape, last) : shape[1] === last[1];
       if (isCrossed(call.split.shape)) return false;
       const units = leastUpTo(beyond, (count) => isCrossed(shapeAt(count)));
-      // The threshold concerns a gap if it comes sooner when that gap is longer.
+      // A threshold depends on a gap if lengthening that gap makes the call reach the threshold
+      // sooner.
       const concerned = gaps.filter((gap) => isCrossed(shapeAt(units - 1, gap)));
       for (const gap of concerned) this.#testGap(ages, call, gap, [units]);
       return concerned.length > 0;
@@ -261,7 +305,7 @@ export class AgeTests {
     this.#crossing.set(key, (this.#crossing.get(key) ?? [...moves.keys()]).filter(crosses));
   }
 
-  /** Makes each gap longer while others are long, too. */
+  /** Lengthens each gap between timestamps while other gaps are long, too. */
   #testGapsTogether(ages: Ages, call: Tested, gaps: readonly OpenGap[], kind: string): void {
     const test = (gap: OpenGap, others: readonly OpenGap[], ticks: readonly number[]) => {
       const { longer, moved } = withLongGaps(call, others, ages.unitMs);
@@ -274,9 +318,11 @@ export class AgeTests {
   }
 
   /**
-   * Whether a call needs its own tests. It doesn't if a call with the same result and no longer open gaps has passed them.
+   * Whether a call needs its own tests. It doesn't if a similar call has passed them whose gaps
+   * between timestamps were all as short or shorter.
    *
-   * @param pattern - The same for calls that differ only in the lengths of their open gaps, and whose results differ alike.
+   * @param pattern - The same for calls that differ only in the lengths of their open gaps, and
+   * whose results differ alike.
    */
   #isShortest(pattern: string, gaps: readonly OpenGap[]): boolean {
     const lengths = gaps.map(({ younger, older }) => younger - older);
@@ -308,7 +354,10 @@ export class AgeTests {
     return onBetweenTicks !== undefined && !this.#isBetweenFound && this.#tick >= 2;
   }
 
-  /** Makes the present later by half a tick, and likewise each distance between two times. */
+  /**
+   * Tests whether half a tick changes a call's result: once with a later clock, and once for each
+   * gap between two timestamps.
+   */
   #testHalfTick(call: Tested): void {
     if (!this.#seeksHalfTick) return;
     const halfMs = Math.floor(this.#tick / 2);
@@ -323,13 +372,17 @@ export class AgeTests {
     ];
     const differs = shapesAfter.some((shapeAfter) => {
       const later = shapeAfter(halfMs);
-      // A test for equal times, as in a compare-and-set, fails on both sides. That isn't a matter of ticks.
+      // A test for equal timestamps, as in a compare-and-set, changes in the same way in both
+      // directions. Shorter ticks wouldn't reveal anything new there.
       return !areSameItems(later, call.split.shape) && !areSameItems(later, shapeAfter(-halfMs));
     });
     if (differs) this.#reportHalfTick();
   }
 
-  /** Looks for a window between two lengths of a gap that give the same result. No state has these lengths. */
+  /**
+   * Lengthens a gap between timestamps by one and a half ticks, two and a half, and so on. That
+   * finds results that only occur between two ticks, where the search has no state.
+   */
   #testHalfTicksOf(call: Tested, { older }: OpenGap): void {
     const differs = (ms: number) => {
       const stretch = stretching(older, ms + Math.floor(this.#tick / 2));
@@ -355,7 +408,8 @@ export class AgeTests {
     for (const ms of inUnits(dates, unitMs)) {
       const shift: Retime = (time) => time + ms;
       if (isMoved(call.split, this.#resultOf(call, ms, shift), shift)) continue;
-      // A chart that rounds to seconds is the same again after a whole number of them.
+      // A chart that rounds to seconds behaves the same after a shift by whole seconds, so try
+      // again with that unit.
       const secondsMs = multiples(unitMs, 1000).find((one) => one % 1000 === 0);
       if (secondsMs !== undefined && secondsMs !== unitMs)
         throw new AgesTooCoarse({ ...ages, unitMs: secondsMs });
@@ -363,7 +417,10 @@ export class AgeTests {
     }
   }
 
-  /** Makes a gap longer by each of these numbers of ticks, and by years. */
+  /**
+   * Lengthens a gap between timestamps by each of these numbers of ticks and by ten years, and
+   * throws if the call's result changes.
+   */
   #testGap(ages: Ages, call: Tested, gap: OpenGap, ticks: readonly number[]): void {
     const lengths = ticks.map((count) => count * ages.unitMs).filter((ms) => ms < farMs);
     for (const ms of inUnits([...lengths, farMs], ages.unitMs)) {
@@ -397,15 +454,16 @@ export class AgeTests {
   }
 
   /**
-   * The error for a time in a result whose place isn't exact.
+   * The error for a call that computes a timestamp whose position among the others isn't exact.
    *
-   * @param made - Its index among the times of the result and their sums.
-   * @param gap - The gap on which it depends, if that is known.
+   * @param made - The index of that timestamp in the `withSums` list of the result.
+   * @param gap - The gap on which the timestamp depends, if that is known.
    */
   #forMadeTime(ages: Ages, call: Tested, made: number, gap?: OpenGap): Error {
     const { unitMs, exactGapMs } = ages;
     const time = withSums(ages, call.split.times)[made]!;
-    // The source is the oldest time that takes this one along when it moves.
+    // Find the input from which the timestamp was computed: the oldest one whose shift also shifts
+    // the result.
     const source = call.times
       .map((one) => one.time)
       .sort((one, other) => one - other)
@@ -433,7 +491,8 @@ export class AgeTests {
   }
 
   /**
-   * The error that makes a gap exact. The precision at most doubles: the protocol may never have the longer gap.
+   * The error that restarts the search with a longer exact range for a gap. The range at most
+   * doubles, because the protocol may never reach the longer gap.
    *
    * @param longerMs - The result no longer changes once the gap has grown by more than this.
    */
@@ -453,7 +512,10 @@ export class AgeTests {
     return new CannotAge(`${what} tells very old times apart`);
   }
 
-  /** Whether a time can be that of a clock, or of a request that is being answered. Only the choice of what to make exact depends on it. */
+  /**
+   * Whether a timestamp is recent enough to come from a clock or from a request that is still being
+   * answered. This only decides whether to extend the exact ages or the exact gaps.
+   */
   #isRecent(time: number): boolean {
     const {
       time: { delayMax = 0 },
@@ -464,14 +526,14 @@ export class AgeTests {
 }
 
 /**
- * The ages with another exact gap. A time that a step makes must stay further from the capped times than an exact gap,
- * so the exact ages grow by the same amount.
+ * Changes `exactGapMs`, and `exactAgeMs` by the same amount. A timestamp that a step computes must
+ * stay more than one exact gap away from the capped timestamps.
  */
 function withExactGap(ages: Ages, exactGapMs: number): Ages {
   return { ...ages, exactGapMs, exactAgeMs: ages.exactAgeMs + exactGapMs - ages.exactGapMs };
 }
 
-/** Whether a result is another one with its times changed. */
+/** Whether the result `after` equals `before` with `retime` applied to its timestamps. */
 function isMoved(before: SplitData, after: SplitData, retime: Retime): boolean {
   return (
     areSameItems(before.shape, after.shape) &&
@@ -479,13 +541,16 @@ function isMoved(before: SplitData, after: SplitData, retime: Retime): boolean {
   );
 }
 
-/** The different times that a call gets, with that of its clock, the oldest first. */
+/** The distinct timestamps in a call's input, including the time on its clock, oldest first. */
 function sortedTimes({ times, now }: Tested): readonly number[] {
   const all = [...times.map(({ time }) => time), ...(now === undefined ? [] : [now])];
   return [...new Set(all)].sort((one, other) => one - other);
 }
 
-/** The numbers of units by which a gap must grow until two times on its sides are at or just beyond a known threshold. */
+/**
+ * The numbers of units by which a gap must grow so that the distance between two timestamps on
+ * either side of it reaches, or just exceeds, a known threshold.
+ */
 function unitsToThresholds(
   { thresholdsMs = [], unitMs }: Ages,
   call: Tested,
@@ -501,13 +566,16 @@ function unitsToThresholds(
     .filter((count) => count > 0);
 }
 
-/** A way to move some times into the past (-1) or the future (1). */
+/** A shift of some timestamps into the past (-1) or the future (1). */
 interface PartialMove {
   readonly sign: -1 | 1;
   readonly isMoved: (time: number) => boolean;
 }
 
-/** The moves that make each exact gap longer, and those that take a single time away from the open gaps. */
+/**
+ * The shifts of only some timestamps: one that lengthens each exact gap, and one that moves each
+ * single timestamp away from the inexact gaps.
+ */
 function partialMoves(sorted: readonly number[], gaps: readonly OpenGap[]): readonly PartialMove[] {
   const inner = sorted.slice(1, -1);
   const exact = sorted.slice(0, -1).filter((one) => !gaps.some(({ older }) => older === one));
@@ -532,7 +600,10 @@ function leastUpTo(max: number, passes: (count: number) => boolean): number {
   return high;
 }
 
-/** The lists of two or more gaps, the short ones first. Of many gaps, only the pairs, all but one, and all. */
+/**
+ * All subsets of two or more gaps, smallest first. With more than `combinedGapsMax` gaps: only the
+ * pairs, the subsets that lack one gap, and the whole set.
+ */
 function combinationsOf(gaps: readonly OpenGap[]): readonly (readonly OpenGap[])[] {
   if (gaps.length > combinedGapsMax) {
     const pairs = gaps.flatMap((gap, at) => gaps.slice(at + 1).map((other) => [gap, other]));
@@ -548,7 +619,10 @@ function without(gaps: readonly OpenGap[], gap: OpenGap): readonly OpenGap[] {
   return gaps.filter((other) => other !== gap);
 }
 
-/** A call in which some gaps are months longer, with the result that it should have, and the new place of each time. */
+/**
+ * A variant of a call in which some gaps between timestamps are months longer, with the result that
+ * it should have. `moved` maps each timestamp to its new value.
+ */
 function withLongGaps(
   call: Tested,
   gaps: readonly OpenGap[],
@@ -567,7 +641,10 @@ function withLongGaps(
   return { longer: { ...call, times: movedAll(call.times), split, run }, moved };
 }
 
-/** Each field behind a gap, with the present and with each field in front of the gap. */
+/**
+ * Names for the pairs of fields on opposite sides of a gap: each older field, paired with the
+ * present and with each younger field.
+ */
 function pairsAcross(times: readonly FieldTime[], { older }: OpenGap): readonly string[] {
   const inFront = ['', ...times.flatMap(({ time, field }) => (time > older ? field : []))];
   return times.flatMap(({ time, field }) =>
@@ -586,7 +663,10 @@ function unchanged(time: number): number {
   return time;
 }
 
-/** Moves a time and all older ones into the past. */
+/**
+ * Returns a function that moves the timestamp `older`, and all timestamps before it, `ms` into the
+ * past.
+ */
 function stretching(older: number, ms: number): Retime {
   return (time) => (time <= older ? time - ms : time);
 }

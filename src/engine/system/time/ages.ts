@@ -6,9 +6,12 @@ import { startTime } from '../../../protocol/clock-time.ts';
 import type { Ages, Model } from '../../../protocol/model.ts';
 import { timeRangeMs, type FieldTime } from '../../../protocol/stored-times.ts';
 
-/** Thrown if a step or property can tell times apart that the present ages merge. */
+/**
+ * Thrown if a step or a property can distinguish timestamps that the current precision of aging
+ * merges.
+ */
 export class AgesTooCoarse extends Error {
-  /** The ages to try next. */
+  /** The precision to try next. */
   readonly ages: Ages;
 
   constructor(ages: Ages) {
@@ -17,17 +20,25 @@ export class AgesTooCoarse extends Error {
   }
 }
 
-/** Thrown if no ages are exact enough. The message is the reason, as a clause. */
+/**
+ * Thrown if aging isn't sound for a model at any precision. The message is the reason, as a clause.
+ */
 export class CannotAge extends Error {}
 
-/** The least precision: only the order of past times is known. A clock that is behind must still show an exact time. */
+/**
+ * The lowest precision for aging: only the order of past timestamps is known. Ages up to the
+ * maximum drift are exact, because a clock that is behind shows such a time.
+ */
 export function firstAges({ time, faults }: Model): Ages {
   const { tick = 1 } = time;
   const exactAgeMs = (faults.drift?.ticks ?? 0) * tick;
   return { exactAgeMs, exactGapMs: 0, unitMs: tick, addedMs: new Map() };
 }
 
-/** Runs some work on a model with ages, and again until these are exact enough. Undefined if none are. */
+/**
+ * Runs `work` on a model whose timestamps age, and repeats it with more precision until that is
+ * sufficient. Undefined if no precision is.
+ */
 export function withAges<Result>(model: Model, work: (aged: Model) => Result): Result | undefined {
   for (let ages = firstAges(model); ;) {
     try {
@@ -40,7 +51,10 @@ export function withAges<Result>(model: Model, work: (aged: Model) => Result): R
   }
 }
 
-/** Some times, each followed by the sums that steps compute from it: see `Ages.addedMs`. */
+/**
+ * Lists each timestamp, followed by the timestamps that steps compute from it by adding a duration:
+ * see `Ages.addedMs`.
+ */
 export function withSums({ addedMs }: Ages, times: readonly FieldTime[]): readonly number[] {
   return times.flatMap(({ time, field }) => [
     time,
@@ -48,13 +62,18 @@ export function withSums({ addedMs }: Ages, times: readonly FieldTime[]): readon
   ]);
 }
 
-/** Two neighboring times whose distance isn't exact: it stands for any longer one, too. */
+/**
+ * Two neighboring timestamps whose distance isn't exact: it also represents every longer distance.
+ */
 export interface OpenGap {
   readonly younger: number;
   readonly older: number;
 }
 
-/** The open gaps between the present and some times, the youngest first. The present is always `startTime`. */
+/**
+ * The inexact gaps between the present and some timestamps, youngest first. The present is always
+ * `startTime`.
+ */
 export function openGaps(ages: Ages, times: readonly number[]): readonly OpenGap[] {
   const past = times.filter((time) => time < startTime).sort((one, other) => other - one);
   return past
@@ -66,10 +85,12 @@ export function openGaps(ages: Ages, times: readonly number[]): readonly OpenGap
 }
 
 /**
- * Makes each open gap as short as an open gap can be. Two states that no step can tell apart then have the same times.
+ * Shortens each inexact gap between timestamps to the shortest inexact length. Two states that no
+ * step can distinguish then have the same timestamps.
  *
- * @returns The new place of each time.
- * @throws CannotAge if a time is too far away to be recognized for sure.
+ * @returns The new value of each timestamp.
+ * @throws CannotAge if a timestamp is too far from the present to be told apart from an ordinary
+ * number.
  */
 export function cappedTimes(ages: Ages, times: readonly number[]): readonly number[] {
   const { exactAgeMs, exactGapMs, unitMs } = ages;

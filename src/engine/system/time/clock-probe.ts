@@ -8,15 +8,19 @@ import { System } from '../system.ts';
 import { viewOf } from '../view.ts';
 import { tickDivisor, withTick } from './tick-length.ts';
 
-/** The number of states that a probe expands. */
+/** The number of states that the short search for reads of the clock expands. */
 const probedStatesMax = 1000;
 
-/** The models that are known to do without clocks. A probe takes far longer than a step of a run. */
+/**
+ * The models in which a short search has found no read of the clock. That search takes far longer
+ * than a step of a run, so its result is cached.
+ */
 const clockless = new WeakSet<Model>();
 
 /**
- * The model with its default horizon, for work that can't start again, such as a run in the lab. A short search looks for steps
- * that read the clock. If it misses them, the first one is an error that asks for a horizon.
+ * Gives a model a default horizon if a short search finds a step that reads the clock. This is for
+ * work that can't restart, such as a run in the lab. If the search misses such a step, the step
+ * later throws an error that asks for a horizon.
  */
 export function withProbedHorizon(model: Model): Model {
   if (model.time.timeouts !== 'timed' || hasClocks(model) || clockless.has(model)) return model;
@@ -24,7 +28,8 @@ export function withProbedHorizon(model: Model): Model {
     try {
       probe(tried);
     } catch (error) {
-      // The work itself reports other errors, with the steps that lead to them.
+      // Ignore other errors. The caller's own search reports them, with the steps that lead to
+      // them.
       if (!(error instanceof FaultlineError) || horizonAskedBy(error) !== undefined) throw error;
     }
     return tried;
@@ -44,7 +49,10 @@ export function withProbedClocks(model: Model): Model {
 export interface RunTiming {
   /** The length of a tick in milliseconds, if the run divides the declared tick. */
   readonly tick?: number | undefined;
-  /** Whether the run has clocks. A probe misses the reads that follow a long wait. */
+  /**
+   * Whether the run has clocks. This must be recorded, because the short search for reads of the
+   * clock misses those that follow a long wait.
+   */
   readonly readsClock?: boolean | undefined;
 }
 
@@ -65,14 +73,20 @@ export function withRunTiming(model: Model, { tick, readsClock }: RunTiming): Mo
   return divisor > 1 && Number.isSafeInteger(divisor) ? withTick(clocked, tick!) : clocked;
 }
 
-/** Like {@link withRunTiming}, but without a probe: the model gets the timing of a similar one that has been probed. */
+/**
+ * Like {@link withRunTiming}, but copies the timing of a similar model instead of searching for
+ * reads of the clock.
+ */
 export function withTimingOf(model: Model, probed: Model): Model {
   const copy = { ...model };
   if (!hasClocks(probed)) clockless.add(copy);
   return withRunTiming(copy, runTimingOf(probed));
 }
 
-/** Expands the states in which a process has a new local state, those with a new state of a chart first. */
+/**
+ * A short search for steps that read the clock. It only expands states in which some process has a
+ * new local state, and prefers those with a new chart state.
+ */
 function probe(model: Model): void {
   const system = new System(model);
   const { stateSlots } = system;

@@ -20,12 +20,15 @@ export type TimedModel = Pick<Model, 'time' | 'faults' | 'clocks'> &
 
 /** Something that a process waits for: a timer, a time that it stores or sends, or a guard that reads the clock. */
 export interface Wait {
-  /** Its subject, such as `the timer "renew" of client`. */
+  /** A description of the wait, such as `the timer "renew" of client`. */
   readonly what: string;
   readonly ticks: number;
 }
 
-/** With a wait of this many ticks, few models can be searched completely, and an ordinary walk ends too soon. */
+/**
+ * The length from which a wait counts as long. With such a wait, few models can be searched
+ * completely, and an ordinary random walk ends too soon.
+ */
 export const longWaitTicks = 20;
 
 /** A wait, and the earliest tick at which it is known to begin. */
@@ -36,18 +39,24 @@ export interface StartedWait extends Wait {
 /** Computes a step that reads the clock, with the clock at a given number of ticks. */
 export type StepAt = (ticks: number) => LocalStep;
 
-/** The far future, in which a guard is tested, is 2 to the power of this many ticks. */
+/** To see what a guard does in the far future, it is evaluated after `2 ** futureBits` ticks. */
 const futureBits = 24;
 
-/** Gives the steps of one process their time, and notes how far ahead they look. */
+/**
+ * Supplies the clock time to the steps of one process, and records how long they wait: for timers,
+ * stored deadlines and guards.
+ */
 export class ClockReads {
   /** The longest wait so far. */
   longest: Wait | undefined;
-  /** For each timer and each deadline, its wait that ends first. */
+  /** For each timer and each stored deadline, the wait that ends first. */
   readonly firstWaits = new Map<string, StartedWait>();
   /** For each timer and each deadline, its longest wait. */
   readonly waits = new Map<string, Wait>();
-  /** A stored or sent time that lies between two ticks, in ticks since the start. */
+  /**
+   * A timestamp in a context or a message that lies between two ticks. `ticks` is its distance from
+   * the start.
+   */
   between: Wait | undefined;
   /** A date of the real clock in a context, a message or a stimulus, as from `Date.now()` when the file is loaded. */
   realDate: Wait | undefined;
@@ -69,7 +78,7 @@ export class ClockReads {
   }
 
   /**
-   * The ticks that a clock shows to a step that has tried to read it.
+   * The time on a process's clock, in ticks, for a step that has tried to read it.
    *
    * @throws FaultlineError `FL206` in a model without clocks.
    */
@@ -85,7 +94,7 @@ export class ClockReads {
     );
   }
 
-  /** A trigger when the clock shows so many ticks, always as the same object. */
+  /** A copy of a trigger with `now` set to a clock time. Equal arguments give the same object. */
   at(trigger: Trigger, ticks: number): Trigger {
     const known = this.#timed.getOrInsertComputed(trigger, () => new Map<number, Trigger>());
     return known.getOrInsertComputed(ticks, () => {
@@ -95,7 +104,7 @@ export class ClockReads {
     });
   }
 
-  /** The forms of a trigger's event, at the time of the trigger if it has one. */
+  /** The merged representations of a trigger's event, as triggers with the same `now`. */
   formsOf(
     trigger: Trigger,
     formsOf: (untimed: Trigger) => readonly { readonly trigger: Trigger }[],
@@ -150,8 +159,8 @@ export class ClockReads {
   }
 
   /**
-   * Notes how long a step has to wait until it does what it does in the far future, as with the guard
-   * `Date.now() - lastSeen > limit`, which stores no deadline.
+   * Records how long it takes until a step's behavior stops changing with the clock. That finds
+   * waits such as the guard `Date.now() - lastSeen > limit`, which stores no deadline.
    *
    * @throws HorizonNeeded if the default horizon is too short for that.
    *
@@ -190,10 +199,10 @@ export class ClockReads {
 }
 
 /**
- * The tick from which some code does what it does in the far future. Undefined if it already does so at the tick `first`, or if
- * it never stops changing.
+ * The tick from which some code behaves as it does in the far future. Undefined if it already does
+ * at the tick `first`, or if it never stops changing.
  *
- * @param wayAt - What the code does at a tick. Undefined for an error.
+ * @param wayAt - Returns the code's behavior at a tick, or undefined if it throws.
  */
 export function endOfWait(wayAt: (ticks: number) => unknown, first: number): number | undefined {
   const future = 2 ** futureBits;
@@ -213,7 +222,10 @@ export function endOfWait(wayAt: (ticks: number) => unknown, first: number): num
   return late;
 }
 
-/** The transitions of a step and its data without the numbers, as text. Undefined if it throws an error: the search reports that if it gets there. */
+/**
+ * A step's behavior at a clock time, as text: its transitions, and its data with all numbers
+ * removed. Undefined if the step throws. The search reports that error if it reaches that time.
+ */
 function wayOf(stepAt: StepAt, ticks: number): string | undefined {
   try {
     const { taken, visited, next, emissions } = stepAt(ticks);
@@ -227,8 +239,8 @@ function wayOf(stepAt: StepAt, ticks: number): string | undefined {
 }
 
 /**
- * Whether a chart that ignores an event at the horizon would take it later. It is asked at each tick of another horizon,
- * and then at doubling distances.
+ * Whether a chart that ignores an event at the horizon would handle it later. Tries each tick up to
+ * twice the horizon, and then the powers of 2.
  */
 export function isTakenLater(stepAt: StepAt, horizon: number): boolean {
   const near = Array.from({ length: 2 * horizon }, (_, at) => at + 1);
@@ -237,7 +249,7 @@ export function isTakenLater(stepAt: StepAt, horizon: number): boolean {
   return later.some((ticks) => wayOf(stepAt, ticks)?.startsWith('false') !== true);
 }
 
-/** Whether a timer waits, and not a guard or a stored time. */
+/** Whether a wait is for a timer, rather than for a guard or a stored deadline. */
 export function isOfTimer({ what }: Wait): boolean {
   return what.startsWith('the timer ');
 }

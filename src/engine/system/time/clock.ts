@@ -11,17 +11,20 @@ import { choicesFrom } from '../any-order.ts';
 /**
  * The clock of a process: its running timers, and how far it may be off true time.
  *
- * With each tick of true time, a clock moves by one tick. If it drifts, it moves by none or by two. It is never further
- * off than the bound. How far it is off at the start isn't known, and doesn't matter until a timer measures it. So the
- * clock has a range of possible offsets. Drift that a timer measures moves the range, and the bound cuts it off. While
- * no timer runs, each tick widens the range by one at both ends.
+ * With each tick of true time, a clock moves by one tick. If it drifts, it moves by none or by two.
+ * It is never further off than the bound. How far it is off at the start isn't known, and doesn't
+ * matter until a timer measures it. So the clock has a range of possible offsets. Drift while a
+ * timer runs shifts the range, and the bound truncates it. While no timer runs, each tick widens
+ * the range by one at both ends.
  *
- * In a model with clocks, a chart can read the clock at any moment, so it has an exact {@link ClockReading} instead.
+ * In a model with clocks, a chart can read the clock at any moment, so it has an exact
+ * {@link ClockReading} instead.
  */
 export interface Clock {
   /**
-   * The ticks until each running timer is due, in the order of the timer IDs. Empty when untimed. A timer is due at 0.
-   * Those due before have negative numbers, as far as their order needs them.
+   * The ticks until each running timer is due, in the order of the timer IDs. Empty when untimed. A
+   * timer is due at 0. Overdue timers have negative numbers, which only record the order in which
+   * they became due.
    */
   readonly remaining: readonly number[];
   /**
@@ -29,21 +32,27 @@ export interface Clock {
    * Empty if there are none.
    */
   readonly turns: readonly number[];
-  /** Ticks from the lowest offset within the bound to the lowest possible offset. */
+  /** How far the clock's lowest possible offset is above the lower drift bound, in ticks. */
   readonly gained: number;
-  /** Ticks from the highest possible offset to the highest offset within the bound. */
+  /** How far the clock's highest possible offset is below the upper drift bound, in ticks. */
   readonly lost: number;
-  /** Undefined in a model without clocks. */
+  /** The exact time on the clock. Undefined if no code of the model reads a clock. */
   readonly reading: ClockReading | undefined;
-  /** For each running timer, its limit if it belongs to a session: see `heartbeats.ts`. Undefined if none has one. */
+  /**
+   * For each running session timer, the ticks until it must fire: see `heartbeats.ts`. Undefined if
+   * no timer has such a limit.
+   */
   readonly limits?: readonly (number | undefined)[] | undefined;
-  /** Whether a key of a server has outlived its time while the server was down or paused. No request may see that key. */
+  /**
+   * Whether a key in a server has expired while the server was down or paused. The server must
+   * remove the key before it handles a request.
+   */
   readonly isOverdue?: boolean;
 }
 
 /** What a clock shows. */
 export interface ClockReading {
-  /** The ticks of true time since the start. All clocks of a state have the same. */
+  /** The ticks of true time since the start. It is the same for all clocks in a state. */
   readonly time: number;
   /** The ticks by which the clock is ahead of true time; negative when it is behind. */
   readonly offset: number;
@@ -60,10 +69,11 @@ export function ticksShown({ time, offset }: ClockReading): number {
 const startOffsetsMax = 100_000;
 
 /**
- * Every way in which the clocks of all processes can be off at the start, the exact clocks first. Without clocks there is
- * only that one, as each clock has the range of its offsets. All ways are within the fault budgets.
+ * Every combination of initial clock offsets within the fault budgets, beginning with all offsets
+ * 0. A model without clocks has only that combination, because each `Clock` then holds a range of
+ * offsets.
  *
- * @throws FaultlineError `FL109` for too many ways.
+ * @throws FaultlineError `FL109` for too many combinations.
  */
 export function allStartOffsets(model: Model): readonly (readonly number[])[] {
   const sizes = Array.from({ length: model.faults.drift?.ticks ?? 0 }, (_, at) => at + 1);
@@ -108,7 +118,10 @@ export type ClockMove = 0 | 1 | 2;
 
 const noTurns: readonly number[] = [];
 
-/** A clock that no timer reads and that can have any offset. */
+/**
+ * The clock of a process without running timers, whose offset can be anything within the drift
+ * bound.
+ */
 export const freeClock: Clock = {
   remaining: [],
   turns: noTurns,
@@ -161,7 +174,7 @@ export function clockAfterStep(
   };
 }
 
-/** A text key for a clock: equal exactly for equal clocks, and empty for a free one. */
+/** A text key for a clock: equal exactly for equal clocks, and empty for {@link freeClock}. */
 export function clockText(clock: Clock): string {
   const { remaining, turns, gained, lost, reading } = clock;
   if (clock.isOverdue === true) return `overdue ${clockText({ ...clock, isOverdue: false })}`;
@@ -188,7 +201,7 @@ export function aheadOf({ gained, lost, reading }: Clock): number {
 export function ticksOf({ id, delay }: Timer, { tick = 1 }: Time): number {
   const ticks = delay / tick;
   const subject = () => `The timer "${id.split(timerNameEnd, 1)[0]!}" has the delay ${delay}`;
-  // A tick would leave such a number unchanged, so the timer would never fire.
+  // Subtracting a tick wouldn't change such a large number, so the timer would never fire.
   if (ticks > Number.MAX_SAFE_INTEGER) {
     throw new FaultlineError(
       'FL212',
@@ -224,7 +237,8 @@ export function hasDueTimer({ remaining }: Clock, count = 1): boolean {
 }
 
 /**
- * The clock `count` ticks of true time later. Undefined when the bound forbids this move, or when no timer measures it.
+ * The clock `count` ticks of true time later. Undefined if the clock would drift beyond the bound,
+ * or if it drifts while no timer is running to notice.
  *
  * @param move - By how many ticks the clock moves with each tick. Must be 1 if several ticks pass.
  * @param driftMax - The largest offset from true time, in ticks.

@@ -1,9 +1,11 @@
 /**
- * When the timer of a session can fire in a timed model. Its client sends a heartbeat at a fixed interval, and each one
- * restarts the timer when it arrives. Heartbeats are no steps, so the timer has two counts instead: the ticks until it may
- * fire, and its *limit*, the ticks until it must. See ADR 39.
+ * When the timer of a session can fire in a timed model. Its client sends a heartbeat at a fixed
+ * interval, and each one restarts the timer when it arrives. Heartbeats aren't steps of the model,
+ * so the timer has two counts instead: the ticks until it may fire, and its *limit*, the ticks
+ * until it must. See ADR 39.
  *
- * The limit is undefined while heartbeats are certain to come in time, and `Infinity` if they may be late.
+ * The limit is undefined while heartbeats are certain to come in time, and `Infinity` if they may
+ * be late.
  */
 import { canFail, limitOf } from '../../../protocol/faults.ts';
 import { hasEarlierRules, type Model, type ProcessDeclaration } from '../../../protocol/model.ts';
@@ -13,15 +15,24 @@ import type { TimerChanges } from './clock.ts';
 export interface Heartbeats {
   /** Whether the session lasts as long as its client runs and can reach the server. */
   readonly areInTime: boolean;
-  /** Whether a fault can stop them. If not, the timer needs no limit. */
+  /**
+   * Whether a fault can stop the heartbeats. If none can, the timer needs no deadline by which it
+   * must fire.
+   */
   readonly mayStop: boolean;
-  /** The delay of the timer. */
+  /** The full delay of the session's timer. */
   readonly whole: number;
-  /** The least that the session has left when they stop, because the last one can be a whole interval old. */
+  /**
+   * The least time that the session has left when heartbeats stop. The last heartbeat can be a
+   * whole interval old.
+   */
   readonly least: number;
-  /** The most that it has left then, because one can still be in flight. */
+  /**
+   * The most time that the session has left when heartbeats stop. One heartbeat can still be in
+   * flight.
+   */
   readonly most: number;
-  /** How long the first one can take after they resume. */
+  /** The longest time until the first heartbeat arrives after heartbeats resume. */
   readonly resumption: number;
 }
 
@@ -62,7 +73,8 @@ export function heartbeatsOf(
       : 0;
   const intervalMs = server.heartbeatMs ?? sessionMs / heartbeatsPerSession;
   const gapMs = intervalMs + errorMs(false);
-  // Searches with shorter ticks must see the same durations, so these are rounded to the tick of the protocol.
+  // Round to the protocol's declared tick, so that searches with shorter ticks get the same
+  // durations.
   const { tick: grainMs = 1 } = declaredTimeOf(model);
   const rounded = (ms: number) => Math.ceil((Math.ceil(ms / grainMs) * grainMs) / tick);
   const mayPart = isPossible(faults.partition) > 0;
@@ -105,24 +117,30 @@ export function withRenewal(
   };
 }
 
-/** The timer of a session, just after something has happened to it. */
+/** A session's timer, just after a step, a fault or a repair has affected it. */
 export interface SessionChange {
-  /** Its limit before. For a timer that a step has started, that of the timer that it replaces. */
+  /**
+   * The ticks until the timer had to fire, before the change. For a timer that a step has started,
+   * the value is from the timer that it replaces.
+   */
   readonly limit: number | undefined;
   /**
-   * `started`: a step has started the timer. `kept`: it has outlasted a step. `fault`: a fault or a repair has occurred.
-   * `unblocked`: a repair lets heartbeats through that have waited.
+   * `started`: a step has started the timer. `kept`: a step has left it running. `fault`: a fault
+   * or a repair has occurred. `unblocked`: a repair lets delayed heartbeats through.
    */
   readonly cause: 'started' | 'kept' | 'fault' | 'unblocked';
   /** Whether no heartbeats arrive now. */
   readonly isSilent: boolean;
-  /** Whether it can't fire within so many ticks. */
+  /** Whether the timer can't fire within the given number of ticks. */
   readonly outlasts: (ticks: number) => boolean;
-  /** Whether `limit` is further away than so many ticks. */
+  /** Whether `limit` is more than the given number of ticks away. */
   readonly isLimitBeyond: (ticks: number) => boolean;
 }
 
-/** The limit of a session's timer after a change. */
+/**
+ * The ticks until a session's timer must fire, after a change. Undefined while heartbeats are
+ * certain to come in time, and `Infinity` if they may be late.
+ */
 export function limitAfter(heartbeats: Heartbeats, change: SessionChange): number | undefined {
   const { areInTime, whole, most, resumption } = heartbeats;
   const { limit, cause, isSilent } = change;

@@ -11,7 +11,7 @@ import type { Model } from '../../../protocol/model.ts';
 import type { View } from '../../../protocol/view.ts';
 import { isOverBudget } from '../../../protocol/budgets.ts';
 
-/** What a property notes as its source when it reads the time in a model without clocks. */
+/** The name that is recorded when a property reads the time in a model without clocks. */
 export const missingClocks = 'view.now';
 
 /** The limits of a default horizon, in ticks. */
@@ -22,7 +22,7 @@ const searchedHorizonMax = 100;
 export class HorizonNeeded extends FaultlineError {
   readonly horizon: number;
 
-  /** @param problem - Who reads the clock, as a sentence. */
+  /** @param problem - A sentence that says which code reads the clock. */
   constructor(problem: string, horizon = horizonMin) {
     super(
       'FL206',
@@ -33,18 +33,25 @@ export class HorizonNeeded extends FaultlineError {
   }
 }
 
-/** For each model whose default horizon may still grow, its limit and the ticks of each timer so far. Copies of a model share their `time`. */
+/**
+ * For each model whose default horizon may still grow: the maximum horizon, and the longest delay
+ * of each timer so far. The key is `time`, because copies of a model share that object.
+ */
 const growing = new WeakMap<Time, { readonly max: number; readonly timers: Map<string, number> }>();
 
-/** The horizon within which a wait of so many ticks can end twice: a lease, and that of the next holder. */
+/**
+ * A horizon that is long enough for two consecutive waits of `wait` ticks, such as a lease and the
+ * lease of the next holder.
+ */
 export function horizonFor({ time, faults }: Pick<Model, 'time' | 'faults'>, wait: number): number {
   return 2 * (wait + (time.delayMax ?? 0) + (faults.drift?.ticks ?? 0));
 }
 
 /**
- * Notes that a process waits for so many ticks.
+ * Checks that the default horizon is long enough for a wait of `wait` ticks.
  *
- * @param timer - Identifies the timer, if one waits. The horizon also lets all timers run one after the other.
+ * @param timer - Identifies the timer, if the wait is for one. The horizon must also let all timers
+ * run one after the other.
  * @throws HorizonNeeded if the default horizon has to grow.
  */
 export function requireHorizon(
@@ -72,7 +79,7 @@ export function withGrowingHorizon(model: Model, horizon: number, max = searched
   return { ...model, time };
 }
 
-/** Keeps the default horizon of a model as it is. */
+/** Stops the default horizon of a model from growing. */
 export function fixHorizon({ time }: Model): void {
   growing.delete(time);
 }
@@ -101,7 +108,7 @@ export function withDefaultHorizon<Result>(
   }
 }
 
-/** The horizon that an error asks for, or one of its causes. */
+/** The horizon from a {@link HorizonNeeded} that is the error itself or one of its causes. */
 export function horizonAskedBy(error: unknown): number | undefined {
   if (error instanceof HorizonNeeded) return error.horizon;
   return error instanceof FaultlineError ? horizonAskedBy(error.cause) : undefined;
@@ -132,12 +139,16 @@ function withinHorizon({ protocol, time, budgets }: Model): ((view: View) => boo
   };
 }
 
-/** The models with a horizon or budgets in which the protocol's constraint has been false. Copies of a model share their `time`. */
+/**
+ * The models with a horizon or budgets in which the protocol's constraint has been false. The key
+ * is `time`, because copies of a model share that object.
+ */
 const constrained = new WeakSet<Time>();
 
 /**
- * Whether the protocol's constraint has cut off a state of a model with a horizon or budgets. A search's own count can't
- * tell, because it includes the states beyond these.
+ * Whether the protocol's constraint has cut off a state, in a model with a horizon or budgets. A
+ * search's count of cut-off states can't tell, because it includes those beyond the horizon and the
+ * budgets.
  */
 export function hasLeftConstraint({ time }: Model): boolean {
   return constrained.has(time);

@@ -11,7 +11,7 @@ import { horizonAskedBy } from './horizon.ts';
 
 const probing = { runs: 8, stepsPerTick: 20, moreSteps: 7 };
 
-/** Whether a timer runs for so many ticks in one of a few random runs. */
+/** Whether any timer stays running for `ticks` ticks in one of a few random runs. */
 export function runsLongTimer(model: Model, ticks: number): boolean {
   const system = new System({ ...model, properties: {} });
   const random = new Random(1);
@@ -21,7 +21,8 @@ export function runsLongTimer(model: Model, ticks: number): boolean {
       for (let count = 0; slots !== undefined && count < probing.stepsPerTick * ticks; count += 1) {
         if (hasOldTimer(system, slots, ticks)) return true;
         const steps = successorsOf(system, slotsNow(system, slots));
-        // Each run first takes some more random steps than the last one, and then waits.
+        // Each run begins with more random steps than the previous one, and then lets time pass
+        // whenever it can.
         const prefersTick = count >= run * probing.moreSteps;
         const tick = steps.find(({ action }) => prefersTick && action.kind === 'tick');
         slots = (tick ?? steps[random.next() % steps.length])?.slots;

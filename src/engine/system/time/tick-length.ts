@@ -5,7 +5,10 @@
 import { isCounted } from '../../../protocol/faults.ts';
 import type { Model } from '../../../protocol/model.ts';
 
-/** The same durations and faults in the next shorter ticks: 1000, 500, 250, 125, 25, 5, 1 ms. Undefined if there are none. */
+/**
+ * The same model with the next shorter tick, as in the sequence 1000, 500, 250, 125, 25, 5, 1 ms.
+ * Durations and faults stay the same. Undefined if the tick can't be divided.
+ */
 export function withShorterTick(model: Model): Model | undefined {
   const { tick = 1 } = model.time;
   if (!Number.isInteger(tick) || tick <= 1) return undefined;
@@ -19,7 +22,10 @@ export function withShorterTick(model: Model): Model | undefined {
   };
 }
 
-/** The same durations in ticks of another length. `tick` is in milliseconds, and must divide these durations. */
+/**
+ * The same model with another tick length, and all durations converted. `tick` is in milliseconds,
+ * and must divide these durations.
+ */
 export function withTick(model: Model, tick: number): Model {
   const { time, faults } = model;
   const { delayMax, horizon } = time;
@@ -50,7 +56,10 @@ export function withTick(model: Model, tick: number): Model {
   };
 }
 
-/** Into how many ticks a model divides the tick that its protocol declares. 1 if it doesn't divide that tick. */
+/**
+ * The number of the model's ticks in one tick that its protocol declares. 1 if that isn't a whole
+ * number.
+ */
 export function tickDivisor({ protocol, parameters, mutation = '', time }: Model): number {
   if (time.tick === undefined) return 1;
   const { tick = 1 } = protocol.mutations[mutation]?.time ?? protocol.timeFor(parameters);

@@ -47,9 +47,9 @@ interface TimedProcess {
 export class TimerTable {
   readonly #process: TimedProcess;
   readonly #model: TimedModel;
-  /** For each local state, which timers are failures. */
+  /** For each local state and running timer, whether the timer's firing counts as a failure. */
   readonly #failures = new Map<number, readonly boolean[]>();
-  /** By the delay of a timer. */
+  /** The timing of a session's heartbeats, keyed by the delay of its timer. */
   readonly #heartbeats = new Map<number, Heartbeats>();
 
   constructor(process: TimedProcess, model: TimedModel) {
@@ -76,7 +76,10 @@ export class TimerTable {
     return this.#failuresAt(local).map((isFailure, at) => isFailure || this.#hasLimit(timers[at]!));
   }
 
-  /** Undefined unless the model is timed, and the timer belongs to a session. */
+  /**
+   * The timing of the heartbeats that renew a timer. Undefined unless the model is timed and the
+   * timer belongs to a session.
+   */
   #heartbeatsFor(timer: Timer): Heartbeats | undefined {
     if (this.#model.time.timeouts !== 'timed' || !this.mayFail(timer)) return undefined;
     if (this.awaitsOf(timer) === undefined) return undefined;
@@ -89,7 +92,7 @@ export class TimerTable {
     return this.#heartbeatsFor(timer)?.mayStop === true;
   }
 
-  /** A clock with the limits of its sessions after a change. */
+  /** A clock with updated `limits`: the ticks until each session timer must fire. */
   #withLimits(
     { state, silence, paused, clock }: Pick<ProcessState, 'state' | 'silence' | 'paused' | 'clock'>,
     changeOf: (timer: Timer, at: number) => Pick<SessionChange, 'limit' | 'cause'>,
@@ -109,9 +112,9 @@ export class TimerTable {
   }
 
   /**
-   * The clock after a step, with the limits of the sessions.
+   * Updates the clock's `limits` after a step: the ticks until each session timer must fire.
    *
-   * @param before - The timers that ran before the step. The clock still has their limits.
+   * @param before - The timers that ran before the step. The given clock still has their limits.
    */
   afterStep(
     { clock, silence }: Pick<ProcessCondition, 'clock' | 'silence'>,
@@ -157,7 +160,10 @@ export class TimerTable {
     );
   }
 
-  /** For each running timer, whether it is a failure now. */
+  /**
+   * For each running timer, whether firing now counts as a failure: the role lists the timer in
+   * `failures`, and its heartbeats haven't stopped.
+   */
   #failuresIn({ state, silence }: Pick<ProcessState, 'state' | 'silence'>): readonly boolean[] {
     return state.timers.map(
       (timer) => this.mayFail(timer) && !areSilent(silence, timer.id, this.awaitedIn(state, timer)),
@@ -176,7 +182,8 @@ export class TimerTable {
     if (clock.remaining.length === 0) return this.#process.with(local, { silence });
     const before = this.#failuresAt(local);
     const after = this.#failuresIn({ state, silence });
-    // Under the rules of older traces, a timer has no limit, and starts anew.
+    // Under the rules that older traces use, a session timer has no limit. It restarts when
+    // heartbeats stop or resume.
     const remaining = state.timers.map((timer, at) =>
       before[at] === after[at] || this.#hasLimit(timer)
         ? clock.remaining[at]!
@@ -191,7 +198,7 @@ export class TimerTable {
     return this.#process.with(local, { silence, clock: limited });
   }
 
-  /** The orphans after the restart of a client. */
+  /** The sessions that get no more heartbeats, after the restart of a client. */
   #orphansAtRestart(local: number, client: ProcessId): readonly SessionTimer[] {
     const { declaration } = this.#process;
     const { state, alive, silence } = this.#process.local(local);
@@ -204,7 +211,7 @@ export class TimerTable {
     return sortedSessions([...silence.orphans, ...all.filter(isAbandoned)]);
   }
 
-  /** The name by which the role declares the processes that a timer awaits, if any. */
+  /** The key in the role's `awaits` that refers to a timer, if any. */
   awaitsOf(timer: Timer): string | undefined {
     return awaitingName(this.#process.declaration, this.#process.vocabulary.timerName(timer));
   }
@@ -219,7 +226,10 @@ export class TimerTable {
     return [...new Set(declaration.awaits[name]?.(waiting))].filter((id) => id !== declaration.id);
   }
 
-  /** The local state after these processes have crashed, or the network has lost a message of theirs. */
+  /**
+   * The local state after the process's accurate timers begin to suspect `others`, which have
+   * crashed or lost a message.
+   */
   suspecting(local: number, others: readonly number[]): number {
     const { state, wake, suspects } = this.#process.local(local);
     if (wake !== undefined || others.length === 0) return local;
@@ -261,7 +271,10 @@ export class TimerTable {
     return this.#process.with(local, { clock: { ...later, remaining, limits } });
   }
 
-  /** Whether a lifetime that requests test has fewer ticks left than these: see `ServerTraits.expiresOnRequest`. */
+  /**
+   * Whether the timer of an expiring key has fewer than `ticks` ticks left: see
+   * `ServerTraits.expiresOnRequest`.
+   */
   hasExpired({ timers }: LocalState, { remaining }: Clock, ticks: number): boolean {
     const isLifetime = this.#process.declaration.server?.expiresOnRequest;
     return timers.some(({ id }, at) => isLifetime?.(id) === true && remaining[at]! < ticks);
