@@ -11,14 +11,18 @@ interface DeadlockSearch {
   readonly findings: Finding[];
   /** Adds a finding, which may end the search. */
   readonly report: (finding: Finding) => void;
-  /** Notes the stored state that is being tested, in case a check throws. */
+  /** Records which stored state is being tested, so that an error in a check can name it. */
   readonly visit: (state: number) => void;
   /** Whether the constraint has rejected a state. */
   readonly hasRejected: () => boolean;
   readonly levels: () => SearchedLevels;
 }
 
-/** Counts and checks the deadlocks of a breadth-first search: in the states that it expands, then at its border. */
+/**
+ * Counts and checks the deadlocks of a breadth-first search. It first covers the expanded states,
+ * and then the *border*: the states that the search leaves unexpanded because of the constraint or
+ * the maximum depth.
+ */
 export class DeadlockChecks {
   /** The number of deadlocked states that were expanded. */
   count = 0;
@@ -28,11 +32,17 @@ export class DeadlockChecks {
   readonly #expander: Expander;
   readonly #checks: StoredChecks;
   readonly #search: DeadlockSearch;
-  /** The states before this index are counted. */
+  /** The deadlocks among the states before this index have already been counted. */
   #countedEnd = 0;
-  /** The first deadlock of each check, by its index in the findings. Another one in the same level may need fewer faults. */
+  /**
+   * The deadlocks that were just found, by index in `findings`. Each may still be replaced by a
+   * deadlock in the same level that needs fewer faults.
+   */
   #newFindings: { readonly at: number; readonly finds: StepTest }[] = [];
-  /** The remaining deadlocks at the border, once all states are found. */
+  /**
+   * An iterator over the deadlocks among the unexpanded states. Set once the search has found all
+   * states.
+   */
   #border: Iterator<BorderState | undefined, void> | undefined;
   #outside: OutsideStates | undefined;
 
@@ -56,22 +66,31 @@ export class DeadlockChecks {
     this.count += count;
   }
 
-  /** Whether {@link openBorder} was called. */
+  /**
+   * Whether the search is looking for deadlocks among its unexpanded states: see
+   * {@link openBorder}.
+   */
   get isAtBorder(): boolean {
     return this.#border !== undefined;
   }
 
-  /** Starts to look at the border. The states from `expandedEnd` on are at the maximum depth. */
+  /**
+   * Starts looking for deadlocks among the states that the search didn't expand. The states from
+   * `expandedEnd` on are at the maximum depth.
+   */
   openBorder(expandedEnd: number): void {
     this.#border = this.#probe(expandedEnd, this.#expander.store.count);
   }
 
-  /** Leaves the border, because the search goes on. */
+  /** Stops looking at unexpanded states, because the search continues with a higher bound. */
   closeBorder(): void {
     this.#border = undefined;
   }
 
-  /** Checks the next part of the border, if it is open. Returns true once nothing is left to check there. */
+  /**
+   * Checks the next unexpanded states for deadlocks, if {@link openBorder} was called. Returns true
+   * once none are left to check.
+   */
   advanceBorder(): boolean {
     if (this.#border === undefined) return false;
     const { done, value: state } = this.#border.next();
@@ -79,7 +98,10 @@ export class DeadlockChecks {
     return done === true || this.#checks.open.deadlock.length === 0;
   }
 
-  /** Replaces each new deadlock by an earlier one outside the constraint, or by the one in its level with the fewest faults. */
+  /**
+   * Replaces each newly found deadlock by a simpler one: a deadlock outside the constraint with a
+   * shorter path, or else the deadlock in the same level that needs the fewest faults.
+   */
   preferSimplest(): void {
     const { findings, levels } = this.#search;
     for (const { at, finds } of this.#newFindings) {
@@ -116,7 +138,10 @@ export class DeadlockChecks {
     return finds(words, offset, words, offset);
   }
 
-  /** A deadlock outside the constraint with a shorter path than a stored state has. */
+  /**
+   * Finds a deadlock outside the constraint whose path is shorter than the path to the stored
+   * `state`.
+   */
   #findEarlier(state: number, finds: StepTest): BorderState | undefined {
     const { levels } = this.#search.levels();
     const end = levels[levels.findLastIndex((first) => first <= state) - 1] ?? -1;
@@ -137,17 +162,20 @@ export class DeadlockChecks {
 /** A state that a search has checked but not expanded: see {@link Finding}. */
 type BorderState = Omit<Finding, 'check'>;
 
-/** The border of a bounded search. */
+/** The states that a bounded search has found but not expanded. */
 interface Border {
-  /** Present if the constraint has rejected a state. */
+  /** Finds the states outside the constraint. Undefined if the constraint has rejected none. */
   readonly outside: OutsideStates | undefined;
-  /** Successors outside the constraint are those of the states before this index. -1 stands for the start. */
+  /**
+   * The stored states before this index were expanded, so their successors may be outside the
+   * constraint. Initial states count as successors of -1.
+   */
   readonly expandedEnd: number;
   /** The states from `expandedEnd` to this index are at the maximum depth. */
   readonly end: number;
 }
 
-/** The search pauses after this many states. */
+/** The search for deadlocks pauses after this many states. */
 const statesPerPart = 512;
 
 /**
@@ -165,7 +193,8 @@ function* deadlocksAt(
     const partEnd = statesPerPart * (Math.floor(first / statesPerPart) + 1);
     const { next, byParent } = outside.find(first, Math.min(partEnd, expandedEnd));
     for (const [from, states] of byParent) {
-      // The earlier states of the batch may have added steps to the tables.
+      // Filter again, because testing the earlier states of the batch may have computed steps that
+      // show progress.
       const open = states.filter((slots) => expander.system.hasKnownProgress?.(slots) !== true);
       for (const slots of open) if (isDeadlockedAtBorder(expander, slots)) yield { from, slots };
     }
@@ -190,7 +219,10 @@ class OutsideStates {
     this.#sink = new Successors(expander.system.memory);
   }
 
-  /** Looks at one batch of the stored states from `first` to `end`. The batch ends before `next`. */
+  /**
+   * Finds the candidates among the successors of one batch of stored states, starting at `first`.
+   * Returns them grouped by parent, and `next`, the first state after the batch.
+   */
   find(first: number, end: number) {
     const { system, store } = this.#expander;
     const { memory } = system;
@@ -203,14 +235,15 @@ class OutsideStates {
     const byParent = new Map<number, Int32Array[]>();
     if (tests === 0) store.indicesOf(sink);
     for (let item = 0; item < sink.count; item += 1) {
-      // A stored state is inside.
+      // A stored state satisfies the constraint.
       if (tests === 0 && sink.indices[item]! >= 0) continue;
       if (first >= 0 && system.isTable === true && this.#keepsProgress(item)) continue;
       const offset = item * layout.wordCount;
       const result = tests === 0 ? 0 : memory.kernel.resultAt(tests, address + 4 * offset);
       if (result !== 0 && result !== OUTSIDE) continue;
       layout.unpack(sink.words, offset, slots);
-      // Usually, one process has crossed the border, and another can go on as before.
+      // Usually the step of one process has left the constraint, and another process can still take
+      // a known step.
       if (system.hasKnownProgress?.(slots) === true) continue;
       if (result === 0 && this.#checks.constraint!.includes(sink.words, offset)) continue;
       const from = sink.parents[item]!;
@@ -221,20 +254,24 @@ class OutsideStates {
   }
 
   /**
-   * Whether a neighbor in the buffer shows that a successor enables progress: both come from the same state, and their steps
-   * have no slot in common. The neighbor's step is then still enabled. False says nothing.
+   * Whether a successor is certain to enable progress. That is so if its neighbor in the buffer has
+   * the same parent and is reached by an independent step that makes progress, because that step
+   * stays enabled. False means unknown.
    */
   #keepsProgress(item: number): boolean {
     const { origins, parents, actions, count } = this.#sink;
     const other = item + 1 < count && parents[item + 1] === parents[item] ? item + 1 : item - 1;
     if (other < 0 || parents[other] !== parents[item]) return false;
-    // An origin of 0 is unknown.
+    // An origin of 0 means that the slots that the step touches aren't known.
     if (origins[item] === 0 || origins[other] === 0) return false;
     if ((origins[item]! & origins[other]! & ~SOURCE_MASK) !== 0) return false;
     return this.#expander.isProgress(actions[other]!);
   }
 
-  /** Fills the buffer, and returns the first state that is left. The search has taken these steps, so the layout stays. */
+  /**
+   * Expands a batch of states into the buffer, and returns the first state that it hasn't expanded.
+   * The search has already computed these steps, so the layout doesn't change.
+   */
   #expand(first: number, end: number): number {
     const { system, store, isTable } = this.#expander;
     const sink = this.#sink;
@@ -254,7 +291,11 @@ class OutsideStates {
   }
 }
 
-/** Like `Expander.isDeadlocked`, for a state whose steps are beyond the bounds. An error in one of them is, too. */
+/**
+ * Like `Expander.isDeadlocked`, for a state whose steps are beyond the bounds of the search. If
+ * such a step throws, the error is out of bounds too: it is ignored, and the state doesn't count as
+ * deadlocked.
+ */
 function isDeadlockedAtBorder(expander: Expander, state: number | Int32Array): boolean {
   try {
     return expander.isDeadlocked(state);

@@ -24,7 +24,10 @@ export interface Limits {
   readonly depthMax: number;
   /** The memory for states, parents and hash table, and for the tables of the system. */
   readonly bytesMax: number;
-  /** The number of successors after which the search can stop. 2048 by default, which is fast. */
+  /**
+   * The number of successors in a batch. The search can only stop between batches. The default of
+   * 2048 is chosen for speed.
+   */
   readonly batchMin?: number | undefined;
 }
 
@@ -74,7 +77,10 @@ export class BreadthFirst {
   /** Whether states at the maximum depth were not expanded. */
   depthCut = false;
   ending: Ending | undefined;
-  /** Present if the cheapest states come first. */
+  /**
+   * Present if the search visits states in order of cost, such as the number of faults that they
+   * need.
+   */
   readonly cheapest: CheapestFirst | undefined;
 
   readonly #limits: Limits;
@@ -85,16 +91,22 @@ export class BreadthFirst {
   #measuredAt = -1;
   readonly #expander: Expander;
   readonly #deadlocks: DeadlockChecks;
-  /** Uses other threads, if there are any. */
+  /** Expands states with several threads. Undefined without workers. */
   readonly #rounds: SearchRounds | undefined;
   readonly #levels = new Levels();
   /** The first state that isn't expanded. */
   #next = 0;
-  /** The first state after the last batch or level. Before `#next` if threads have expanded a part of a batch. */
+  /**
+   * The first state of the current batch. It is before `#next` if threads have expanded a part of
+   * the batch.
+   */
   #batchStart = 0;
   /** The first state that isn't checked. */
   #checked = 0;
-  /** The current state, or the one before it: see `Checker.item`. */
+  /**
+   * The stored state that is being expanded or checked. While a successor in the buffer is checked,
+   * its parent: see `Checker.item`.
+   */
   #indexInHand = -1;
   readonly #chosenParents = new Map<number, number>();
   /** The number of states on the path to the finding that ended the search. */
@@ -105,7 +117,10 @@ export class BreadthFirst {
   #batch: Pausable<void> | undefined;
   #isPauseDue: (() => boolean) | undefined;
   readonly #snapshots = new Snapshots();
-  /** The counters before the present batch. If a limit ends the search in it, a later one repeats the batch. */
+  /**
+   * The counters before the current batch. If a limit ends the search during the batch, a resumed
+   * search starts from these counters.
+   */
   #beforeBatch: BatchStart | undefined;
 
   constructor(
@@ -114,13 +129,16 @@ export class BreadthFirst {
       readonly limits: Limits;
       /** States outside the constraint are checked, but neither counted nor expanded. */
       readonly constraint?: StateTest | undefined;
-      /** What the constraint asks about slots. Its result must depend on nothing else. */
+      /** What the constraint reads from states. Its result must depend on nothing else. */
       readonly constraintQuestions?: Questions | undefined;
       /** Whether the search can stop at this finding. */
       readonly stopAfter?: (finding: Finding) => boolean;
       /** Other threads to use. They change nothing but the time that the search takes. */
       readonly workers?: Workers | undefined;
-      /** Needs parents, and rules out threads, a maximum depth and saving. */
+      /**
+       * Visits states in order of cost. This needs `hasParents`, and can't be combined with
+       * threads, a maximum depth or saving.
+       */
       readonly order?: CostOrder | undefined;
     },
   ) {
@@ -153,7 +171,7 @@ export class BreadthFirst {
    */
   advance(states: number, isPauseDue?: () => boolean): boolean {
     this.#isPauseDue = isPauseDue;
-    // After an error, successors that weren't stored are still in the cache.
+    // After an error, the cache of recent states can contain successors that were never stored.
     if (!this.#isBetweenBatches && this.#levels.depth > 0) {
       this.#expander.recent.clear(this.store.layout);
     }
@@ -180,7 +198,10 @@ export class BreadthFirst {
     return this.ending === undefined;
   }
 
-  /** Lets a search that has completed a bound go on with the next. */
+  /**
+   * Continues a search by cost with the next higher bound, once it has found all states within the
+   * current one.
+   */
   raiseBound(): void {
     this.ending = undefined;
     this.#deadlocks.closeBorder();
@@ -212,12 +233,12 @@ export class BreadthFirst {
     return this.#levels.starts;
   }
 
-  /** Whether it has paused in the middle of a batch. */
+  /** Whether the search has paused in the middle of a batch. */
   get isInBatch(): boolean {
     return this.#batch !== undefined;
   }
 
-  /** Ends the threads that help. The search can still continue in this one. */
+  /** Ends the worker threads. The search can still continue in the calling thread. */
   close(): void {
     this.#rounds?.close();
   }
@@ -232,7 +253,7 @@ export class BreadthFirst {
     sink.parents.fill(-1, 0, sink.count);
     finish(this.#insertAll(0));
     if (this.store.count === 0 && this.constrained > 0) {
-      // The error is about the first initial state.
+      // Attribute the error to the first initial state.
       this.#checks.item = 0;
       throw nothingInside();
     }
@@ -242,7 +263,10 @@ export class BreadthFirst {
     this.#cutAtDepth();
   }
 
-  /** Expands many states at once with several threads. Returns false if this thread has to go on alone. */
+  /**
+   * Expands many states at once with several threads. Returns false if the calling thread has to
+   * expand the next states alone.
+   */
   #expandRound(): boolean {
     const isInBatch = this.#batchStart < this.#next;
     const round = this.#rounds?.run(this.#next, this.#levels.end, isInBatch);
@@ -261,7 +285,7 @@ export class BreadthFirst {
     const { store } = this;
     const { sink } = this.#expander;
     const end = yield* this.#fillBatch(this.#expander.batchCount(this.#batchStart, this.#next));
-    // The first expansion of these states has counted their steps.
+    // These states are being expanded a second time, and their steps were counted the first time.
     if (this.cheapest?.isRaising === true) sink.generated = this.#beforeBatch.generated;
     if (this.ending === undefined) {
       if (
@@ -279,7 +303,8 @@ export class BreadthFirst {
   }
 
   /**
-   * Expands states of the current level until the buffer is nearly full. Returns the state after them.
+   * Expands states of the current level until the buffer is nearly full. Returns the index of the
+   * first unexpanded state.
    *
    * @param known - The number of successors that the batch already has.
    */
@@ -289,9 +314,11 @@ export class BreadthFirst {
     const start = sink.generated;
     const enough = Math.max(1, (this.#limits.batchMin ?? batchSuccessorsMin) - known);
     const { end } = this.#levels;
-    // A state outside the constraint isn't stored, so each occurrence counts.
+    // A state outside the constraint isn't stored, and must be counted each time it occurs. So with
+    // a constraint, not every successor may enter the cache of recent states.
     const storesAll = this.#checks.constraint === undefined;
-    // With the cache, the kernel would assume that every step is taken.
+    // A search by cost skips some steps, but with the cache of recent states the kernel assumes
+    // that every successor gets stored.
     const cache = this.cheapest === undefined ? recent : undefined;
     let index = this.#next;
     while (index < end && this.ending === undefined) {
@@ -322,7 +349,8 @@ export class BreadthFirst {
         index = next;
         continue;
       }
-      // The tables are complete for this state now, so the kernel can go on.
+      // The tables now have all entries for this state, so let the kernel expand it again and
+      // continue.
       if (isKernelEnough && computed !== system.computed && !isDeadlocked) {
         sink.count = count;
         sink.generated = generated;
@@ -360,7 +388,10 @@ export class BreadthFirst {
     return this.ending === undefined && this.#isPauseDue?.() === true;
   }
 
-  /** Ends a search that has found every state, unless a check has yet to look for deadlocks at its border. */
+  /**
+   * Ends a search that has found every state. If a deadlock check is open, the unexpanded states at
+   * the bounds are tested first.
+   */
   #complete(): void {
     const isBounded = this.depthCut || this.constrained > 0;
     if (isBounded && this.#checks.open.deadlock.length > 0) this.#deadlocks.openBorder(this.#next);
@@ -368,10 +399,10 @@ export class BreadthFirst {
   }
 
   /**
-   * Stores the new states of a batch that satisfy the constraint, as far as the limit allows.
+   * Stores the new states of a batch that satisfy the constraint, up to the limit on states.
    *
-   * @param end - The state after those that were expanded.
-   * @returns The same, or the state in which the search has ended.
+   * @param end - The index after the last expanded state.
+   * @returns `end`, or the state that was being expanded when the search ended.
    */
   *#insertAll(end: number): Pausable<number> {
     const { store } = this;
@@ -380,7 +411,7 @@ export class BreadthFirst {
     store.readAhead(sink);
     for (let item = this.#nextNew(0); item < sink.count; item = this.#nextNew(item)) {
       const parent = sink.parents[item]!;
-      // The successors of one state are stored together.
+      // Stop only between two parents, so that the successors of a state are stored together.
       if (this.ending !== undefined && parent !== last) return last;
       last = parent;
       if (this.#checks.constraint === undefined || this.#isInside(item)) {
@@ -396,7 +427,10 @@ export class BreadthFirst {
     return this.ending === undefined ? end : last;
   }
 
-  /** The first new state of the batch from an item on for which the constraint has to be tested. Stores those before it. */
+  /**
+   * Finds the next new state in the batch, from `item` on, for which the constraint has to be
+   * evaluated. New states before it that are known to satisfy the constraint are stored.
+   */
   #nextNew(item: number): number {
     const { store } = this;
     const { sink } = this.#expander;
@@ -466,14 +500,14 @@ export class BreadthFirst {
   #endLevel(): void {
     this.#measureSystem();
     if (this.ending !== undefined) return;
-    // The next batch may double the table, which can be a third of the memory.
+    // The next batch may double the hash table, which can take a third of the memory.
     if (this.store.bytesAfter(2 * batchSuccessorsMin) + this.#systemBytes > this.#limits.bytesMax) {
       this.ending = 'bytesMax';
     }
     if (this.#next < this.#levels.end) return;
     if (this.cheapest !== undefined) this.cheapest.isRaising = false;
     if (this.store.count === this.#levels.end) {
-      // No more memory is needed.
+      // All states have been found, so the memory limit no longer matters.
       this.ending = undefined;
       if (this.cheapest?.endsAt(this.explored) === false) this.raiseBound();
       else this.#complete();
@@ -484,7 +518,10 @@ export class BreadthFirst {
     this.#cutAtDepth();
   }
 
-  /** Most batches of a large search stay in the kernel, which adds nothing to the tables. */
+  /**
+   * Updates the estimate of the system's memory, but only if the system has computed something new.
+   * Most batches of a large search only read its tables.
+   */
   #measureSystem(): void {
     const { system } = this.#expander;
     const changes = (system.computed ?? 0) + this.#checks.testCount;
@@ -541,7 +578,10 @@ export class BreadthFirst {
     return { from: this.#indexInHand, slots };
   }
 
-  /** The search as it is now. Undefined if it can't continue from here, because it has found enough. */
+  /**
+   * A snapshot from which the search can be resumed. Undefined if it can't be resumed from here,
+   * for example because a finding has stopped it.
+   */
   snapshot(): SearchSnapshot | undefined {
     const { steps } = this.#expander;
     if (steps === undefined || !this.#isBetweenBatches) return undefined;
@@ -569,7 +609,10 @@ export class BreadthFirst {
     };
   }
 
-  /** Continues a saved search of the same system and checks. It needs `isSaved`. Until it ends, there is no snapshot. */
+  /**
+   * Resumes a saved search of the same system and checks. Requires the option `isSaved`. No
+   * snapshot can be taken until restoring has finished.
+   */
   *restore(saved: SavedSearch): Pausable<void> {
     const { counters } = saved;
     yield* this.#expander.restore(saved);

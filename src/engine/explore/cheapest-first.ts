@@ -6,22 +6,26 @@ import type { Successors } from './transition-system.ts';
 /** Which steps of a run count toward its bound, and at which bound a search ends. */
 export interface CostOrder {
   readonly isCounted: (action: number) => boolean;
-  /** Asked whenever all states within a bound are found, and there are more. */
+  /**
+   * Whether to end the search at the bound `max`. Called whenever all states within a bound have
+   * been found and more states lie beyond it.
+   */
   readonly isEnough: (max: number, states: number) => boolean;
 }
 
 /**
- * Orders a search by the number of counted steps that a state needs: first all states that need none, then those that need
- * one, and so on. The count is no part of a state, so each bound continues from the last, and cycles stay cycles.
+ * Orders a search by the number of counted steps that a state needs: first all states that need
+ * none, then those that need one, and so on. The count isn't part of the state, so each bound
+ * continues from the previous one, and the cycles of the state graph are preserved.
  *
- * Within a bound, the search takes only the free steps. To raise the bound, it expands the states of the last bound once
- * more, and takes only their counted steps.
+ * Within a bound, the search takes only the uncounted steps. To raise the bound, it expands the
+ * states of the last bound once more, and takes only their counted steps.
  *
- * Cost: two expansions and 4 bytes for each state.
- * Source: Musuvathi & Qadeer, "Iterative Context Bounding for Systematic Testing of Multithreaded Programs", PLDI 2007.
+ * Cost: two expansions and 4 bytes for each state. Source: Musuvathi & Qadeer, "Iterative Context
+ * Bounding for Systematic Testing of Multithreaded Programs", PLDI 2007.
  */
 export class CheapestFirst {
-  /** The present bound. */
+  /** The current bound on the number of counted steps. */
   max = 0;
   /** The first state that needs `max` counted steps. */
   start = 0;
@@ -43,7 +47,10 @@ export class CheapestFirst {
     return (this.#counted[action] ??= this.#order.isCounted(action));
   }
 
-  /** Removes the successors from `first` on that the search doesn't take now. */
+  /**
+   * Removes the successors, from `first` on, that the current phase skips: the uncounted steps
+   * while raising the bound, and the counted steps otherwise.
+   */
   filter(sink: Successors, first: number, wordCount: number): void {
     const { words, hashes, actions, parents } = sink;
     let kept = first;

@@ -14,13 +14,18 @@ export type StepTest = (
   afterOffset: number,
 ) => boolean;
 
-/** What lets the kernel and other threads do without a test. */
+/**
+ * Lets a search cache the results of a test, so that the kernel and other threads needn't run it.
+ */
 export interface Stored {
-  /** What the test asks about slots. Its result must depend on nothing else. */
+  /** What the test reads from states. Its result must depend on nothing else. */
   readonly questions?: Questions | undefined;
 }
 
-/** For a system that tests its steps itself, because the successors that it writes differ from theirs. */
+/**
+ * For a system that tests its steps itself, because it changes their target states before the
+ * search sees them, as aging does.
+ */
 interface HiddenSteps {
   /** Whether the check has found something in a step from the state that was just expanded. */
   readonly findsFrom?: StateTest;
@@ -35,7 +40,7 @@ export type Check =
   /** Finds a deadlocked state in which the test is true. See `Deadlocks`. */
   | { readonly kind: 'deadlock'; readonly finds: StateTest };
 
-/** The result of a check. */
+/** A state or a step that a check has found. */
 export interface Finding {
   /** The index of the check. */
   readonly check: number;
@@ -57,14 +62,17 @@ interface NumberedCheck extends Stored, HiddenSteps {
 
 const nothing: readonly number[] = [];
 
-/** Judges the states and steps of every search. */
+/** Runs the checks of a search on its states and steps. */
 export class Checker {
   /** The checks that haven't found anything yet. */
   readonly open: Record<Check['kind'], readonly NumberedCheck[]>;
-  /** The place in the buffer of the successor that is being tested, or -1. If a test throws, it was for this one. */
+  /**
+   * The buffer position of the successor that is being tested, or -1. If a test throws, this
+   * identifies the state.
+   */
   item = -1;
 
-  /** @param checks - Only those of states and steps are used. */
+  /** @param checks - Checks of whole behaviors are ignored. */
   constructor(checks: readonly (Check | { readonly kind: 'behavior' })[]) {
     const all = checks.flatMap((check, index) => ('finds' in check ? [{ ...check, index }] : []));
     const ofKind = (wanted: Check['kind']) => all.filter(({ kind }) => kind === wanted);
@@ -78,8 +86,11 @@ export class Checker {
     }
   }
 
-  /** The open checks of a kind that find something in a state or, given the state after it, in a step. */
-  // eslint-disable-next-line max-params -- An object for each state would take time.
+  /**
+   * The indices of the open checks of one kind that match a state. For a check of steps, pass the
+   * next state as `after`.
+   */
+  // eslint-disable-next-line max-params -- An options object for each state would be too slow.
   find(
     kind: Check['kind'],
     words: Int32Array,
@@ -97,8 +108,9 @@ export class Checker {
   /**
    * Tests the steps that change a state.
    *
-   * @param after - Its successors: those in the buffer from `first` on.
-   * @param tested - Called with the checks that find something in a step, and where the state after it starts.
+   * @param after - The state's successors: those in the buffer from `first` on.
+   * @param tested - Called for each step with the checks that match it, and the offset of its
+   * target state.
    */
   findSteps(
     before: Int32Array,
@@ -119,11 +131,13 @@ export class Checker {
   }
 
   /**
-   * Evaluates the checks again on the stored states, and on the steps by which they were found, and closes those that
-   * find something. The results are known, but checks learn from them.
+   * Evaluates the checks again on the states of a restored search, and on the steps by which they
+   * were found. The results are known, but this refills the checks' caches. Checks that find
+   * something are closed.
    *
-   * @param known - The checks that had found something.
-   * @throws FaultlineError `FL406` if another one does now: the code that it calls has changed.
+   * @param known - The checks that had found something in the saved search.
+   * @throws FaultlineError `FL406` if another check finds something now, because its code has
+   * changed.
    */
   *repeat(store: StateStore, known: ReadonlySet<number>): Pausable<void> {
     const note = (check: number) => {

@@ -17,23 +17,30 @@ export const batchSuccessorsMin = 2048;
 export interface ExpanderOptions {
   readonly system: TransitionSystem;
   readonly shape?: StoreShape;
-  /** Whether to store from which state each was found. True by default. Otherwise, `pathTo` has to look for it. */
+  /**
+   * Whether to store the parent of each state. True by default. Otherwise, `pathTo` has to search
+   * for the parents.
+   */
   readonly hasParents?: boolean;
   /** Whether the search will be saved. */
   readonly isSaved?: boolean;
 }
 
 /**
- * Expands stored states one by one. The kernel expands most states, many at once. It leaves those to this class for which the
- * system has to compute something, and those that may be deadlocked.
+ * Expands stored states. The kernel (the search's inner loop) expands most states in batches, from
+ * tables. This class expands the others one by one: states for which the system must first compute
+ * a table entry, and states that may be deadlocked.
  */
 export class Expander {
   readonly system: TransitionSystem;
   readonly store: StateStore;
-  /** The successors. At first, the initial states. */
+  /** The buffer for successors. After construction, it holds the initial states. */
   readonly sink: Successors;
   readonly recent: RecentStates;
-  /** What the system has computed, for a saved search. */
+  /**
+   * A log of the expansions in which the system computed something new. Only kept if the search
+   * will be saved.
+   */
   readonly steps: ComputedSteps | undefined;
   readonly #deadlocks: Deadlocks;
 
@@ -55,7 +62,10 @@ export class Expander {
     yield* this.store.restore(saved);
   }
 
-  /** Whether slots have outgrown their bits, so that the store has to be packed anew: see `relayout`. */
+  /**
+   * Whether a slot has outgrown its bits, so that the stored states must be repacked: see
+   * `relayout`.
+   */
   get isOutgrown(): boolean {
     return this.system.layout !== this.store.layout;
   }
@@ -72,7 +82,10 @@ export class Expander {
     return this.system.isTable === true || this.system.isTableNow === true;
   }
 
-  /** Lets the kernel add the successors of many states to the buffer. Returns the first one that it has left. Afterwards, see `isOutgrown`. */
+  /**
+   * Lets the kernel add the successors of many states to the buffer. Returns the first state that
+   * it hasn't expanded. Check `isOutgrown` afterwards.
+   */
   expandAll(expansion: Expansion): number {
     const { count } = this.sink;
     const next = this.store.expandAll(this.sink, expansion);
@@ -80,7 +93,10 @@ export class Expander {
     return next;
   }
 
-  /** Adds the successors of a state to the buffer, and returns whether it is deadlocked. Afterwards, see `isOutgrown`. */
+  /**
+   * Adds the successors of a state to the buffer, and returns whether it is deadlocked. Check
+   * `isOutgrown` afterwards.
+   */
   expand(state: number): boolean {
     const { store, sink, system } = this;
     const { count, generated } = sink;
@@ -105,7 +121,10 @@ export class Expander {
     return this.#deadlocks.roleOf(action) === 'progress';
   }
 
-  /** Whether a state is deadlocked, without its successors. It is given by its index or by its slots. */
+  /**
+   * Whether a state is deadlocked. Unlike `expand`, this adds no successors to the buffer. Pass the
+   * state's index or its slots.
+   */
   isDeadlocked(state: number | Int32Array): boolean {
     const { computed } = this.system;
     const isDeadlocked = this.#deadlocks.isDeadlocked(this.#slots(state));
@@ -115,10 +134,11 @@ export class Expander {
   }
 
   /**
-   * The number of successors that the present batch has from states that several threads have expanded. So the search ends after
-   * the same batch as with one thread. Only an ending within a level needs this.
+   * The number of successors that the current batch would hold if one thread had expanded the
+   * states that several threads have expanded. With this count, a search that ends within a level
+   * ends after the same batch for any number of threads.
    *
-   * @param first - The first state of the batch, or one where an earlier batch began.
+   * @param first - The first state of this batch or of an earlier one.
    * @param end - The index after the last expanded state.
    */
   batchCount(first: number, end: number): number {
@@ -136,7 +156,10 @@ export class Expander {
     return count;
   }
 
-  /** Records that something was computed in a state. */
+  /**
+   * Logs a state in which the system has computed something new, so that a saved search can repeat
+   * the computation.
+   */
   #note(kind: StepKind, state: number | Int32Array, first: number): void {
     this.steps?.add(kind, this.#slots(state), this.sink, this.isOutgrown ? this.sink.count : first);
   }

@@ -9,20 +9,26 @@ export interface Explored {
   readonly initialCount: number;
   /** If present, a search for cycles treats the states from this index on as if they weren't stored. */
   readonly stateCount?: number;
-  /** If present, a search for cycles treats some stored states as one. */
+  /** If present, a search for cycles merges some of the stored states. */
   readonly merged?: {
-    /** Whether a state stands for those that are merged with it. Steps only lead to such states. */
+    /**
+     * Whether a state is the representative of the states that are merged with it. Steps only lead
+     * to representatives.
+     */
     readonly isKept: (state: number) => boolean;
-    /** For each step in a buffer, writes the index of the kept state after it into `indices`, or -1. */
+    /**
+     * For each step in a buffer, writes the index of its target's representative into `indices`, or
+     * -1.
+     */
     readonly findTargets: (steps: Successors) => void;
   };
 }
 
-/** A stored state with its steps. The next one uses the same arrays. */
+/** A stored state with its steps. The arrays are reused for the next state. */
 export interface ExpandedState {
   readonly state: number;
   readonly slots: Int32Array;
-  /** The steps that change it. `store.indicesOf(steps)` finds where they lead. */
+  /** The steps that change the state. `store.indicesOf(steps)` looks up their targets. */
   readonly steps: Successors;
 }
 
@@ -48,7 +54,7 @@ export function* expandedAgain(
   }
 }
 
-/** The indices from one state to another, without the last. */
+/** The state indices from `first` (inclusive) to `end` (exclusive). */
 export function* statesFrom(first: number, end: number): Generator<number, void> {
   for (let state = first; state < end; state += 1) yield state;
 }

@@ -7,7 +7,10 @@ export interface GraphSearch<Node> {
   readonly successors: (node: Node) => Iterable<Node>;
   /** Of several nodes with the same key, only the first one is kept. */
   readonly key: (node: Node) => string | number;
-  /** Whether the search ends at a node. It is also asked about nodes with a known key, because a goal can be a step. */
+  /**
+   * Whether the search ends at a node. It is also called for nodes whose key was seen before,
+   * because the goal may be the step that leads to the node.
+   */
   readonly isGoal?: (node: Node, isNew: boolean) => boolean;
   /** Whether to keep a new node, given the number of kept ones. A rejected node can be found again. Default: true. */
   readonly isKept?: (node: Node, count: number) => boolean;
@@ -58,7 +61,7 @@ export function* searchGraph<Node>(search: GraphSearch<Node>): Pausable<Searched
   return { nodes, isCutOff: false };
 }
 
-/** The nodes from a start to `end`, if each node names the one `before` it. */
+/** The path from a start node to `end`, following the `before` links backward. */
 export function pathTo<Node extends { readonly before?: Node | undefined }>(
   end: Node,
 ): readonly Node[] {

@@ -10,7 +10,7 @@ export class IntList {
     return 4 * this.length;
   }
 
-  /** All integers. Later changes may not show in it. */
+  /** A view of all integers. It may not reflect later changes to the list. */
   get all(): Int32Array {
     return this.#cells.subarray(0, this.length);
   }

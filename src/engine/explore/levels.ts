@@ -8,7 +8,7 @@ export class Levels {
   readonly starts: number[] = [0];
   /** The index after the last state of the current level. The states that follow belong to the next one. */
   end = 0;
-  /** The states after the current level. */
+  /** The estimated number of states beyond the current level. */
   #estimate: RemainingStates | undefined;
 
   /** The number of initial states that are stored. */

@@ -14,7 +14,7 @@ export interface NumberSystemOptions {
   readonly grows?: boolean;
   /** The role of the action that leads to a state. By default, every action makes progress. */
   readonly roleOf?: (to: number) => ActionRole;
-  /** A well-mixed hash by default. */
+  /** The hash of a state. By default, a well-mixed one. */
   readonly hash?: (state: number) => number;
   readonly memory?: KernelMemory;
 }
@@ -59,7 +59,7 @@ export class NumberSystem implements TransitionSystem {
     this.#write(found, sink);
   }
 
-  /** The hash of a number. The kernel knows it from now on. */
+  /** The hash of a number. Also enters it in the table that the kernel reads. */
   hashFor(state: number): number {
     if (state >= this.#hashes.length) {
       const longer = this.memory.allocate(2 * state);
@@ -91,7 +91,7 @@ export function numberLayout(wordCount: 1 | 2): StateLayout {
   return {
     wordCount,
     slotCount: 1,
-    // The kernel only reads this to compute a hash.
+    // The kernel only reads these fields to compute a hash.
     wordOf: [wordCount - 1],
     shiftOf: [0],
     maskOf: [isShort ? 15 : 2 ** 31 - 1],

@@ -4,7 +4,10 @@ import { expandedAgain, statesFrom, type Explored } from './explored.ts';
 export interface SearchedLevels extends Explored {
   /** The first state of each level, and the index after the last state. */
   readonly levels: readonly number[];
-  /** The parents that {@link withFewestFaults} has chosen, if the store has none. */
+  /**
+   * The parents that {@link withFewestFaults} has chosen. Only used if the store doesn't keep
+   * parents.
+   */
   readonly chosenParents: Map<number, number>;
 }
 
@@ -25,7 +28,7 @@ export function storedPathTo(search: SearchedLevels, end: number): readonly numb
   return path.reverse();
 }
 
-/** The first state from which a step leads to this one, or -1 for an initial state. */
+/** The first state in the previous level that has a step to `child`, or -1 for an initial state. */
 function firstParent(search: SearchedLevels, child: number): number {
   const { store, levels } = search;
   const level = levels.findLastIndex((first) => first <= child);

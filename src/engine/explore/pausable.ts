@@ -5,7 +5,10 @@
  */
 export type Pausable<Result, Report = Pause> = Generator<Report, Result, undefined>;
 
-/** After a pause `'in slice'`, the caller may end a search, but must not give the turn to another: see `SlicedSearch`. */
+/**
+ * The kind of a pause. After `'in slice'`, the caller may end the search, but must not switch to
+ * another search: see `SlicedSearch`.
+ */
 export type Pause = 'in slice' | undefined;
 
 /** Whether a loop over steps or states pauses after this one. 64 steps take 2 to 20 milliseconds. */

@@ -1,7 +1,10 @@
 import type { KernelMemory } from './kernel/memory.ts';
 import type { StateLayout, Successors } from './transition-system.ts';
 
-/** This many states fit into the processor's cache. The kernel knows this number. */
+/**
+ * The size of the cache of recent states, which fits into the processor's cache. It must equal the
+ * kernel's `RECENT_MASK + 1`.
+ */
 const recentCount = 2 ** 16;
 
 /**
@@ -28,16 +31,17 @@ export class RecentStates {
     this.#wordCount = wordCount;
   }
 
-  /** Where it is in memory. */
+  /** The address of the cache in the kernel's memory. */
   get address(): number {
     return this.#memory.addressOf(this.#words!);
   }
 
   /**
-   * Removes recently visited states from an item of a batch on, and keeps the order of the others. The caller must store those
-   * that remain.
+   * Removes recently visited states from a batch, starting at `first`, and keeps the order of the
+   * others. The caller must store those that remain.
    *
-   * @param enters - Whether to remember the others, because all will be stored. True by default.
+   * @param enters - Whether to add the remaining states to the cache. Only do so if all of them
+   * will be stored. True by default.
    */
   dropRecent(batch: Successors, first = 0, enters = true): void {
     const { kernel } = this.#memory;

@@ -5,14 +5,20 @@ export interface RemainingStates {
   readonly max: number;
 }
 
-/** The numbers of recent levels from which a trend is taken. The trends differ as much as the estimate is uncertain. */
+/**
+ * A trend is computed for each of these numbers of recent levels. The spread of the trends gives
+ * the uncertainty of the estimate.
+ */
 const windows = [2, 3, 4, 6];
-/** The number of levels that an estimate needs. Earlier ones don't matter. */
+/** The number of recent levels that an estimate uses. */
 export const trendLevels = 8;
-/** The slowest decline that is assumed. */
+/** The least assumed decline, per level, of the logarithm of the growth factor. */
 const declineMin = 0.02;
 const levelsMax = 10_000;
-/** Smaller levels show no trend: a counter has one state in each, forever. */
+/**
+ * Levels with fewer states show no trend. For example, an unbounded counter has one state in each
+ * level, forever.
+ */
 const levelSizeMin = 10;
 
 /**
@@ -31,7 +37,9 @@ export function remainingStates(sizes: readonly number[]): RemainingStates | und
   return { min: Math.min(...trends) / 2, max: 2 * Math.max(...trends) };
 }
 
-/** The sum of the levels after those with these logarithms. */
+/**
+ * Extrapolates the total size of all later levels from the logarithms of the recent levels' sizes.
+ */
 function continued(logarithms: readonly number[]): number {
   const factors = logarithms.slice(1).map((size, at) => size - logarithms[at]!);
   const last = factors.at(-1)!;

@@ -5,12 +5,18 @@ import type { Deadlocks, Successors, TransitionSystem } from './transition-syste
 /** The lists of integers that a saved search consists of. */
 export type SavedList = 'states' | 'parents' | 'steps';
 
-/** The rest of a saved search. It can be written as JSON. */
+/**
+ * The counters and findings of a saved search: everything but its long lists. It can be written as
+ * JSON.
+ */
 export interface SavedCounters {
   readonly wordCount: number;
   readonly count: number;
   readonly next: number;
-  /** The first state after the last batch or level, if several threads have expanded the states after it. */
+  /**
+   * The first state of the current batch. Present if threads have already expanded a part of the
+   * batch.
+   */
   readonly batchStart?: number | undefined;
   readonly generated: number;
   readonly depth: number;
@@ -33,7 +39,7 @@ export interface SearchSnapshot {
   readonly lists: Readonly<Record<SavedList, SnapshotList>>;
 }
 
-/** A list that only grows, until its version changes. */
+/** A list of integers that is only appended to, as long as its `version` stays the same. */
 export interface SnapshotList {
   readonly version: number;
   readonly length: number;
@@ -41,7 +47,7 @@ export interface SnapshotList {
   readonly from: (index: number) => Iterable<Int32Array>;
 }
 
-/** A search to continue. */
+/** A saved search, as it is read back to be resumed. */
 export interface SavedSearch {
   readonly counters: SavedCounters;
   readonly lengths: Readonly<Record<SavedList, number>>;
@@ -49,20 +55,28 @@ export interface SavedSearch {
   readonly read: (list: SavedList, index: number, into: Int32Array) => void;
 }
 
-/** Expands a state, or repeats the test for deadlocks in another order than that of the search. */
+/** Why the system computed something in a state: to expand it, or to test it for a deadlock. */
 export type StepKind = 'expansion' | 'deadlock';
 
-/** The integers before the slots of a step: their number, the kind, and the result of the step. */
+/**
+ * The number of integers before the slots in each log entry: the slot count, the kind, the system's
+ * `computed` count and a checksum of the successors.
+ */
 const headLength = 4;
 const partLength = 2 ** 16;
 
 /**
  * Records the expansions in which a system computed something for the first time.
  *
- * The numbers in a state mean nothing to another process, as a system assigns them in the order of its
- * computations. Repeating these expansions in the same order assigns the same numbers. Each is compared with
- * what it led to, and every entry of the system's tables is used in one of them, so a system that behaves
- * differently is noticed.
+ * The numbers in a stored state mean nothing to another operating system process, because a system
+ * assigns them in the order of its computations. Repeating these expansions in the same order
+ * assigns the same numbers. Their successors are compared with a checksum. Every table entry is
+ * used in one of them, so any change in the system's behavior is noticed.
+ *
+ * The numbers in a state mean nothing to another process, as a system assigns them in the order of
+ * its computations. Repeating these expansions in the same order assigns the same numbers. Each is
+ * compared with what it led to, and every entry of the system's tables is used in one of them, so a
+ * system that behaves differently is noticed.
  *
  * Cost: 16 bytes and 4 per slot for each of these states.
  */
@@ -98,9 +112,9 @@ export class ComputedSteps {
   }
 
   /**
-   * Takes the steps of a saved search again.
+   * Repeats the logged expansions of a saved search.
    *
-   * @throws FaultlineError `FL406` if one leads elsewhere.
+   * @throws FaultlineError `FL406` if an expansion has other successors now.
    */
   *repeat(saved: SavedSearch, sink: Successors, deadlocks: Deadlocks): Pausable<void> {
     const system = this.#system;
@@ -129,7 +143,7 @@ export class ComputedSteps {
   }
 }
 
-/** A number for the successors from `first` on, their actions and their order. */
+/** A checksum of the successors from `first` on, including their actions and their order. */
 export function sumOf({ hashes, actions, count }: Successors, first: number): number {
   let sum = count - first;
   for (let item = first; item < count; item += 1) {
@@ -138,7 +152,10 @@ export function sumOf({ hashes, actions, count }: Successors, first: number): nu
   return sum | 0;
 }
 
-/** A saved search can't be continued, because this version computes something else than the one that saved it. */
+/**
+ * Thrown if a saved search can't be resumed, because the spec or Faultline now computes something
+ * else than when it was saved.
+ */
 export class OutdatedSearch extends FaultlineError {
   constructor(difference: string) {
     super(

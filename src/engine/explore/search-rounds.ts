@@ -2,11 +2,14 @@ import type { Expander } from './expander.ts';
 import type { StoredChecks } from './stored-checks.ts';
 import { newStatesMax, type OwnPart, type Rounds, type Workers } from './workers.ts';
 
-/** What a round has found, besides the new states in the store. */
+/**
+ * What a round has found, besides the new states in the store. In a round, several threads expand a
+ * range of states together.
+ */
 export interface SearchedRound {
   /** The index after the last expanded state. */
   readonly next: number;
-  /** The number of deadlocked states among them. */
+  /** The number of deadlocked states among those expanded. */
   readonly stuck: number;
   /** The number of successors outside the constraint. */
   readonly constrained: number;
@@ -20,13 +23,21 @@ export class SearchRounds {
   readonly #limits: { readonly statesMax: number; readonly bytesMax: number };
   /** The threads start once the search is large. */
   #rounds: Rounds | undefined;
-  /** The search expands the states before this index alone. */
+  /** The states before this index are expanded without worker threads. */
   #aloneUntil = 0;
-  /** Where the present stretch of states began, and the work that only this thread can do until then. */
+  /**
+   * The start of the current measuring interval: its first state, and the count of work up to there
+   * that only the main thread can do.
+   */
   #stretch = { first: 0, work: 0 };
-  /** That work for each state of the last whole stretch. */
+  /**
+   * The work that only the main thread can do, per state, in the last complete measuring interval.
+   */
   #workPerState = Infinity;
-  /** What this thread has found in its own part of a round. */
+  /**
+   * The deadlocks, and the states outside the constraint, that the main thread has found in its
+   * part of a round.
+   */
   #stuck = 0;
   #constrained = 0;
 
@@ -43,12 +54,12 @@ export class SearchRounds {
   }
 
   /**
-   * Expands many states at once.
+   * Expands many states at once, with several threads.
    *
    * @param first - The first state that isn't expanded.
    * @param levelEnd - The index after the last state of its level.
-   * @param isInBatch - Whether a round has ended within the present batch.
-   * @returns Undefined if the search has to go on alone.
+   * @param isInBatch - Whether a round has ended within the current batch.
+   * @returns Undefined if the search has to continue without worker threads.
    */
   run(first: number, levelEnd: number, isInBatch: boolean): SearchedRound | undefined {
     const { sink, system } = this.#expander;
@@ -78,13 +89,17 @@ export class SearchRounds {
     this.#rounds?.close();
   }
 
-  /** The threads, if they can expand the next states and if there are enough of them. */
+  /**
+   * The worker threads, which are started if necessary. Undefined if they can't expand the next
+   * states, or if that isn't worthwhile.
+   */
   #openRounds(first: number, levelEnd: number, isInBatch: boolean): Rounds | undefined {
     const { store, system } = this.#expander;
     const { shape } = this.#workers;
     if (this.#workers.count < 2 || system.isTable !== true) return undefined;
     if (first < this.#aloneUntil) return undefined;
-    // Rounds go on to the end of a level, so that batches have to be counted only in a few.
+    // Once threads have started, they continue to the end of the level, so that the position within
+    // a batch rarely has to be recomputed.
     if (!isInBatch && !this.#isWorthStarting(first, levelEnd)) return undefined;
     // Near a limit, the search has to end at the same state as with one thread.
     const statesMore = newStatesMax(shape);
@@ -95,8 +110,9 @@ export class SearchRounds {
   }
 
   /**
-   * Whether the rest of a level is long, and the tables have had nearly all that the last states needed. Threads leave
-   * the other states to this one, which then takes several times as long for them as alone.
+   * Whether to use threads: the rest of the level is long, and the recent states have needed few
+   * new table entries. Workers leave states that need new entries to the main thread, which then
+   * takes several times as long for them as it would alone.
    */
   #isWorthStarting(first: number, levelEnd: number): boolean {
     const { statesMin, workPerStateMax } = this.#workers.shape;
@@ -109,7 +125,10 @@ export class SearchRounds {
     return levelEnd - first >= statesMin && this.#workPerState <= workPerStateMax;
   }
 
-  /** What this thread does in a round. A finding is left to a search by one thread. */
+  /**
+   * The main thread's part of a round. If a check finds something, the round is discarded and
+   * repeated without workers.
+   */
   readonly #ownPart: OwnPart = {
     successors: () => this.#expander.sink,
     expand: (state) => {

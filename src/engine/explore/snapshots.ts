@@ -3,7 +3,7 @@ import type { Levels } from './levels.ts';
 import type { ComputedSteps, SavedCounters, SearchSnapshot } from './saved-search.ts';
 import type { StateStore } from './state-store.ts';
 
-/** What a batch changes. */
+/** The counters of a search before a batch, from which the batch can be repeated. */
 export interface BatchStart extends Pick<
   SavedCounters,
   'count' | 'next' | 'generated' | 'constrained' | 'stuck'
@@ -14,7 +14,7 @@ export interface BatchStart extends Pick<
 
 /** Takes snapshots of a search. Each one reads only the states that were found since the last one. */
 export class Snapshots {
-  /** The sum of the hashes of the first states. */
+  /** The sum of the hashes of the first `count` states. */
   #hashed = { count: 0, sum: 0 };
 
   /** The search as it was before a batch. */

@@ -21,7 +21,7 @@ import type {
 
 /** The initial sizes of the store, and when results of tests are stored. Only tests change them. */
 export interface StoreShape {
-  /** See `TestTable`. */
+  /** The number of tests to run before their results are cached: see `TestTable`. */
   readonly testsMin?: number;
   /** The number of states in a segment is 2^stateBits. */
   readonly stateBits: number;
@@ -38,18 +38,20 @@ const loadMax = 0.75;
  * The visited states with their parents, in the order in which they were found. The search expands
  * them in this order, so the store is also its queue.
  *
- * An open-addressing hash table finds a state by its hash. An entry is 0 if it is free. Otherwise its low
- * bits are the index of the state plus one, and its high bits are those of the hash, so that a probe rarely
- * reads the wrong state. The whole state is compared, so different states are never confused.
+ * An open-addressing hash table finds a state by its hash. An entry is 0 if it is free. Otherwise
+ * its low bits are the index of the state plus one, and its high bits are those of the hash, so
+ * that a probe rarely reads the wrong state. The whole state is compared, so different states are
+ * never confused.
  *
- * The low bits of a hash select a group of 16 entries, and a full group overflows into the next one. So the
- * table grows in one pass, without reading the states: an entry has the next bit of its hash.
+ * The low bits of a hash select a group of 16 entries, and a full group overflows into the next
+ * one. So the table grows in one pass, without reading the states: an entry has the next bit of its
+ * hash.
  *
- * The loops over them are in `kernel/kernel.ts`.
+ * The code that probes the table is in `kernel/kernel.ts`.
  *
- * Cost: 4 bytes per word, 4 bytes for the parent, and 5 to 11 bytes in the table for each state. About two
- * cache misses per probe, which overlap within a batch.
- * Source: Knuth, TAOCP vol. 3, §6.4, algorithm L.
+ * Cost: 4 bytes per word, 4 bytes for the parent, and 5 to 11 bytes in the table for each state.
+ * About two cache misses per probe, which overlap within a batch. Source: Knuth, TAOCP vol. 3,
+ * §6.4, algorithm L.
  */
 export class StateStore {
   layout: StateLayout;
@@ -61,17 +63,20 @@ export class StateStore {
   readonly #stateMask: number;
   readonly #states: Int32Array[] = [];
   readonly #parents: Int32Array[] = [];
-  /** How the states that aren't expanded yet were reached, each with its hash: see `SOURCE_MASK`. */
+  /**
+   * For each unexpanded state, its hash and its *origin*: a summary of the move that first reached
+   * it. See `SOURCE_MASK`.
+   */
   readonly #origins: (Int32Array | undefined)[] = [];
   #table: Int32Array;
   /** The number of states at which the table grows. */
   #countMax = 0;
   readonly #fields: Int32Array;
-  /** What the kernel knows about the store is here. */
+  /** The address of the store's header, which the kernel reads. */
   readonly address: number;
   /** For each segment, pointers to its states, their parents and their origins. */
   #segments: Int32Array;
-  /** The state that was looked for last. */
+  /** A copy of the state that was looked up last. */
   #wanted: Int32Array;
 
   /** @param hasParents - Whether to store the parents. True by default. */
@@ -105,7 +110,7 @@ export class StateStore {
     this.#fields[STORED / 4] = count;
   }
 
-  /** The memory for states, parents and table. */
+  /** The memory for the states, their parents and the hash table. */
   get bytes(): number {
     const perState = this.layout.wordCount + Number(this.hasParents);
     const segments = Math.ceil(this.count / (this.#stateMask + 1));
@@ -118,7 +123,7 @@ export class StateStore {
     return this.bytes + (grows ? this.#table.byteLength : 0);
   }
 
-  /** At most the memory with this many more states. */
+  /** An upper bound for the memory once this many more states are stored. */
   bytesWith(more: number): number {
     const perState = this.layout.wordCount + Number(this.hasParents);
     return this.bytesAfter(more) + 4 * perState * (more + this.#stateMask + 1);
@@ -146,9 +151,10 @@ export class StateStore {
   }
 
   /**
-   * Writes the successors of stored states.
+   * Writes the successors of a range of stored states.
    *
-   * @returns The first state that isn't expanded. It may need more than tables, or it may be deadlocked.
+   * @returns The first state that wasn't expanded. It may need a missing table entry, or be
+   * deadlocked.
    */
   expandAll(sink: Successors, expansion: Expansion): number {
     const { wordCount } = this.layout;
@@ -157,9 +163,10 @@ export class StateStore {
   }
 
   /**
-   * Whether tests certainly find nothing in the steps from a stored state to those in a buffer, from an item on.
+   * Whether cached results show that no test matches any step from a stored state to its successors
+   * in a buffer, from `item` on.
    *
-   * @param tests - The address of the results of tests.
+   * @param tests - The address of the `TestTable`.
    */
   areQuiet(state: number, sink: Successors, item: number, tests: number): boolean {
     const { kernel } = this.#memory;
@@ -167,7 +174,7 @@ export class StateStore {
     return Boolean(kernel.areQuiet(sink.address, tests, before, item, sink.count));
   }
 
-  /** Frees the origins of the segments before one. */
+  /** Frees the `#origins` of all segments before `end`, whose states have been expanded. */
   #freeOrigins(end: number): void {
     for (let segment = end - 1; ; segment -= 1) {
       const origins = this.#origins[segment];
@@ -186,11 +193,12 @@ export class StateStore {
   }
 
   /**
-   * Adds the new states of a batch from an item on, except for those outside the constraint.
+   * Adds the new states of a batch from `item` on, except for those outside the constraint.
    *
-   * @param tests - The address of the results of tests. It stops at a state without a result.
-   * @param recent - Receives the stored states.
-   * @returns The item at which it stopped, and how many states are outside.
+   * @param tests - The address of the `TestTable`. Adding stops at a state that has no cached
+   * result.
+   * @param recent - The cache of recent states, which gets the stored states.
+   * @returns The position at which adding stopped, and how many states are outside the constraint.
    */
   addInside(
     batch: Successors,
@@ -211,17 +219,26 @@ export class StateStore {
     return this.count + more < this.#countMax;
   }
 
-  /** The first state from an index on for which tests may find something, or the number of states. */
+  /**
+   * The first stored state from `index` on that the tests may match, according to their cached
+   * results. The number of states if there is none.
+   */
   nextOpen(index: number, tests: number): number {
     return this.#memory.kernel.nextOpen(this.address, tests, index, this.count);
   }
 
-  /** Brings into the processor's cache what the lookups of a batch need first. This saves waiting, and changes nothing. */
+  /**
+   * Prefetches the hash table entries for a batch into the processor's cache. This only affects
+   * speed.
+   */
   readAhead(batch: Successors): void {
     this.#memory.kernel.readAhead(batch.address, this.address, batch.count);
   }
 
-  /** The first state of a batch from an item on that isn't stored, or the end of the batch. `addNew` adds it. */
+  /**
+   * The position of the first state in a batch, from `item` on, that isn't stored yet. The batch's
+   * length if there is none. Call `addNew` to add the state.
+   */
   nextNew(batch: Successors, item: number): number {
     return this.#memory.kernel.insert(
       ...([batch.address, this.address, item, batch.count, false, 0, 0] as const),
@@ -307,7 +324,7 @@ export class StateStore {
     this.#memory.point(this.address + SEGMENTS, segments);
   }
 
-  /** Doubles the table. */
+  /** Doubles the hash table. */
   #grow(): void {
     const old = this.#table;
     this.#table = this.#memory.allocate(2 * old.length);
@@ -381,13 +398,16 @@ export class StateStore {
     if (sum !== hashes) throw behavesDifferently();
   }
 
-  /** Makes the table again from the stored states. */
+  /** Rebuilds the hash table from the stored states. */
   reindex(): void {
     this.#table.fill(0);
     this.#memory.kernel.index(this.address, 0);
   }
 
-  /** Repacks all states in a new layout, one segment at a time. Their hashes don't depend on it. */
+  /**
+   * Repacks all states in a new layout, one segment at a time. Their hashes don't depend on the
+   * layout.
+   */
   relayout(layout: StateLayout): void {
     const old = this.layout;
     const perSegment = this.#stateMask + 1;

@@ -8,7 +8,7 @@ import type { SharedTests } from './workers.ts';
 
 /** A constraint of a search. */
 export interface Constraint extends Stored {
-  /** Whether a state satisfies it. */
+  /** Whether a state satisfies the constraint. */
   readonly includes: StateTest;
 }
 
@@ -19,7 +19,9 @@ export class StoredChecks extends Checker {
   testCount = 0;
   readonly #system: TransitionSystem;
   readonly #testsMin: number | undefined;
-  /** The results for states, including those of the constraint, and for steps. */
+  /**
+   * The cached results of the tests of states, including the constraint, and of the tests of steps.
+   */
   #states: TestTable | undefined;
   #steps: TestTable | undefined;
 
@@ -49,7 +51,10 @@ export class StoredChecks extends Checker {
     this.#steps = this.#tableFor('step', step);
   }
 
-  /** The table for some tests. Undefined without tests, and if the result of one can't be stored. */
+  /**
+   * Creates the cache for the results of some tests. Undefined if there are no tests, or if any of
+   * them can't be cached.
+   */
   #tableFor(kind: 'state' | 'step', tests: readonly Stored[]): TestTable | undefined {
     if (tests.length === 0 || this.#system.isTable !== true) return undefined;
     const questions = tests.flatMap((test) => test.questions ?? []);
@@ -57,13 +62,16 @@ export class StoredChecks extends Checker {
     return new TestTable(this.#system, kind, questions, this.#testsMin);
   }
 
-  /** Stops storing results that don't come back, given the number of states so far. */
+  /**
+   * Stops caching test results if the cache rarely hits. `stateCount` is the number of states so
+   * far.
+   */
   closeUselessTables(stateCount: number): void {
     this.#states?.closeIfUseless(stateCount);
     this.#steps?.closeIfUseless(2 * stateCount);
   }
 
-  /** Where the results are. Read this before each use. */
+  /** The addresses of the cached test results. They can change, so read this before each use. */
   get results(): SharedTests {
     return {
       states: this.#states?.address ?? 0,
@@ -72,7 +80,10 @@ export class StoredChecks extends Checker {
     };
   }
 
-  /** The results, if other threads can do without the tests. */
+  /**
+   * The addresses of the cached test results, if every open test is cached. Worker threads can't
+   * run the tests themselves.
+   */
   get sharedResults(): SharedTests | undefined {
     const { results, constraint, open } = this;
     const hasStates = results.states !== 0 || (constraint === undefined && open.state.length === 0);
@@ -87,7 +98,7 @@ export class StoredChecks extends Checker {
     return true;
   }
 
-  /** The checks that find something in a state. It satisfies the constraint if `isInside`. */
+  /** The checks that match a state. `isInside` says whether the state satisfies the constraint. */
   findInState(words: Int32Array, offset: number, isInside: boolean): readonly number[] {
     this.testCount += 1;
     const found = this.find('state', words, offset);
@@ -97,10 +108,11 @@ export class StoredChecks extends Checker {
   }
 
   /**
-   * Checks the steps from a stored state that change it.
+   * Checks the steps that change a stored state.
    *
-   * @param first - Its successors in the buffer start here.
-   * @param onFinding - Called for each finding, with the place where the state after the step starts.
+   * @param first - The buffer position of the state's first successor.
+   * @param onFinding - Called for each finding, with the offset of the step's target state in the
+   * buffer.
    */
   findInSteps(
     store: StateStore,
@@ -121,7 +133,10 @@ export class StoredChecks extends Checker {
     });
   }
 
-  /** Removes the successors outside the constraint. Returns false if a check finds something in one. */
+  /**
+   * Removes the successors outside the constraint from a buffer. Returns false if a check matches
+   * any of them.
+   */
   removeOutside(successors: Successors, { wordCount }: StateLayout): boolean {
     for (let item = 0; this.constraint !== undefined && item < successors.count;) {
       const offset = item * wordCount;

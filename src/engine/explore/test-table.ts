@@ -18,7 +18,7 @@ import type { StateLayout, TransitionSystem } from './transition-system.ts';
  * For each value of a slot, the number of one of its parts, such as the local state without the
  * inbox.
  *
- * Large slots have many values with few different parts. All questions about a part share this
+ * Large slots have many values with few different parts. All reads of the same part share this
  * table.
  */
 export interface ValueParts {
@@ -26,20 +26,25 @@ export interface ValueParts {
   readonly table: Int32Array;
 }
 
-/** A slot that a test reads, with everything that it has asked about it. */
+/** Everything that a test reads from one slot of the state. */
 export interface SlotReading {
-  /** The state that contains it: 0 (before, or the only state) or 1 (after). */
+  /**
+   * Which state is read: 0 for the only state or the state before a step, 1 for the state after it.
+   */
   readonly side: 0 | 1;
   readonly slot: number;
-  /** The parts of the values that decide the answers. Default: the whole values. */
+  /** Maps each slot value to the part that the test reads. Default: the whole value. */
   readonly parts: ValueParts | undefined;
-  /** The answers to all questions for a value, as text. */
+  /** For a slot value, everything that the test reads from it, as text. */
   readonly answersFor: (value: number) => string;
 }
 
-/** What a test has asked so far. For states with the same answers, it has the same result. */
+/**
+ * What a test has read from states so far. It has the same result for all states that agree in
+ * these places.
+ */
 export interface Questions {
-  /** It grows with each new question. */
+  /** The number of distinct reads so far. It only grows. */
   readonly questionCount: number;
   readonly readings: readonly SlotReading[];
 }
@@ -54,21 +59,32 @@ type TestedWords = readonly [
 /** What a test table needs of a system. */
 type TestedSystem = Pick<TransitionSystem, 'memory' | 'layout' | 'valueCount'>;
 
-/** The number of tests before results are stored. Most questions come first. */
+/**
+ * The number of tests to run before caching results. By then, the tests have usually shown most of
+ * what they read.
+ */
 const defaultTestsMin = 2000;
-/** Beyond this many results, tests read nearly everything, and a table doesn't help. */
+/**
+ * The maximum number of cached results. With more, the tests read nearly the whole state, and a
+ * cache doesn't help.
+ */
 const resultsMax = 2 ** 18;
-/** After this many tests, a table has to show that it saves some. */
+/** After this many cache misses, the cache is closed unless it saves at least half of the tests. */
 const trialCount = 2 ** 15;
-/** The maximum number of bits in a code. */
+/** The maximum number of bits in each of the two integers that form a cache key. */
 const codeBitsMax = 30;
 
 /**
- * The results of all tests of a search for states, or for steps. The kernel reads them, so that few states need the tests
- * themselves.
+ * Caches the combined result of all of a search's tests of states, or of steps. The kernel reads
+ * the cache, so the tests themselves run on few states.
  *
- * Slot values with the same answers to all questions form a class. The classes of a state are joined to two codes, which have
- * one result for all tests. For a step, there is one code for each state.
+ * Slot values that no test distinguishes form a class. The classes of a state's slots are packed
+ * into two integers, called codes, which are the cache key. For a step, there is one code for each
+ * of its two states.
+ *
+ * Slot values with the same answers to all questions form a class. The classes of a state are
+ * joined to two codes, which have one result for all tests. For a step, there is one code for each
+ * state.
  *
  * Cost: two reads for each slot, and about one for the result.
  */
@@ -85,10 +101,13 @@ export class TestTable {
   #buildCount = 0;
   #keptCount = 0;
   readonly #testsMin: number;
-  /** The number of tests to wait for. */
+  /** The number of tests that must still run before results are cached. */
   #wait: number;
 
-  /** @param kind - What the tests are about. Their questions don't tell: a test of steps may ask about the second state late. */
+  /**
+   * @param kind - Whether the tests are about states or steps. Their reads don't show this, because
+   * a test of steps may not read the second state until late in the search.
+   */
   constructor(
     system: TestedSystem,
     kind: 'state' | 'step',
@@ -110,10 +129,12 @@ export class TestTable {
   }
 
   /**
-   * Stores the result for a state or a step, after the tests have been run on it.
+   * Caches the result for a state or a step, after the tests have run on it.
    *
-   * @param result - `INSIDE`, `QUIET` or `OUTSIDE`, see the kernel. A greater one that is known is kept.
-   * @param states - The words of the state before and after, and where they start. For a state, it is the same twice.
+   * @param result - `INSIDE`, `QUIET` or `OUTSIDE`: see `kernel/fields.ts`. It doesn't replace a
+   * greater cached value.
+   * @param states - The words and offsets of the states before and after the step. For a single
+   * state, pass it twice.
    */
   keep(result: number, ...states: TestedWords): void {
     this.#wait -= 1;
@@ -122,7 +143,8 @@ export class TestTable {
     const questionCount = this.#tests.reduce((sum, test) => sum + test.questionCount, 0);
     if (this.#columns.length === 0) this.#build(questionCount);
     else if (questionCount !== this.#questionCount) {
-      // More questions may follow soon. Tests that never stop asking new ones must not cost more and more.
+      // The tests have read something new, and may soon read more. Wait longer after each rebuild,
+      // so that tests that keep reading new things don't cause ever more work.
       this.#wait = (this.#testsMin * this.#buildCount) / 2;
       this.#clear();
       return;
@@ -133,7 +155,8 @@ export class TestTable {
     const one = this.#codes[0].of(before, beforeOffset);
     const other = this.#codes[1].of(after, afterOffset);
     if (this.#results.get(one, other) >= result) {
-      // The table had the result. A state that threads leave to the search has all its successors tested.
+      // This was no cache miss. When workers leave a state to the main thread, all its successors
+      // are tested, cached or not.
       if (result !== INSIDE) this.#keptCount -= 1;
       return;
     }
@@ -142,7 +165,7 @@ export class TestTable {
     else this.#pointToResults();
   }
 
-  /** Closes the table if most of this many states or steps have needed the tests all the same. */
+  /** Stops caching if the tests had to run for most of the `stateCount` states or steps anyway. */
   closeIfUseless(stateCount: number): void {
     if (this.#keptCount > trialCount && 2 * this.#keptCount > stateCount && this.#wait !== Infinity)
       this.close();
@@ -178,7 +201,7 @@ export class TestTable {
   #update(): void {
     if (this.#columns.length === 0) return;
     const { layout } = this.#system;
-    // A question about all slots covers more once there is another one.
+    // Clear the cache if a slot was added, because a test that reads all slots now reads more.
     if (this.#layout !== undefined && this.#layout.slotCount !== layout.slotCount) {
       this.#clear();
       return;
@@ -198,7 +221,10 @@ export class TestTable {
     this.#layout = layout;
   }
 
-  /** Divides the columns among two codes. All results are lost, because the classes have other places. */
+  /**
+   * Distributes the slots among the two integers of the cache key. This discards all cached
+   * results, because their keys change.
+   */
   #assignCodes(): void {
     for (const code of this.#codes ?? []) code.free();
     this.#results.clear();
@@ -233,7 +259,10 @@ export class TestTable {
   }
 }
 
-/** The classes of a slot's values: those with the same answers to all questions are in one class. */
+/**
+ * Divides the values of one slot into classes. Values that no test distinguishes are in the same
+ * class.
+ */
 class Column {
   readonly side: 0 | 1;
   readonly slot: number;
@@ -243,10 +272,16 @@ class Column {
   bits = 1;
   readonly #system: TestedSystem;
   readonly #readings: readonly SlotReading[];
-  /** For each reading, the number of the answers about each value or part. */
+  /**
+   * For each `SlotReading` and each slot value or part, a number that identifies what the test
+   * reads there.
+   */
   readonly #answers: readonly number[][];
   readonly #texts: readonly Map<string, number>[];
-  /** For each reading but the first, the number of each combination of its answers with those before. */
+  /**
+   * Combines the readings one at a time: maps the number for the earlier readings and the number
+   * for the next reading to a new number.
+   */
   readonly #combined: readonly PairMap[];
   /** The number of classes. */
   #count = 0;
@@ -264,7 +299,10 @@ class Column {
     this.classes = system.memory.allocate(0);
   }
 
-  /** Finds the classes of new values. Returns whether the list has moved, or classes need more bits. */
+  /**
+   * Finds the classes of the slot's new values. Returns `moved` if the array was reallocated, and
+   * `wider` if the classes need more bits.
+   */
   update(): 'same' | 'moved' | 'wider' {
     const count = this.#system.valueCount!(this.slot);
     if (count === this.#valueCount) return 'same';
@@ -280,7 +318,7 @@ class Column {
     }
     this.#valueCount = count;
     if (this.#count <= 2 ** this.bits) return isMoved ? 'moved' : 'same';
-    // With one more, there is room for new classes.
+    // Use one more bit than needed, to leave room for new classes.
     this.bits = 33 - Math.clz32(this.#count - 1);
     return 'wider';
   }
@@ -302,7 +340,7 @@ class Column {
     return known;
   }
 
-  /** The number of the answers of a reading about a value. */
+  /** A number that identifies what the reading at index `at` reads from a slot value. */
   #answer(at: number, value: number): number {
     const { parts, answersFor } = this.#readings[at]!;
     const answers = this.#answers[at]!;
@@ -317,12 +355,12 @@ class Column {
   }
 }
 
-/** Some columns, joined to one integer. */
+/** One integer of a cache key, which packs the classes of several slots. */
 class Code {
   readonly #memory: KernelMemory;
   readonly #columns: Column[] = [];
   #bits = 0;
-  /** What the kernel knows about the columns. */
+  /** The description of these slots in the kernel's memory. */
   readings: Int32Array;
 
   constructor(memory: KernelMemory) {

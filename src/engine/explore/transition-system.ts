@@ -8,21 +8,27 @@ export class Successors {
   hashes: Int32Array;
   /** The number of the action that leads to each state. */
   actions: Int32Array;
-  /** For each state, the index of the state before it, if it is stored. */
+  /** For each successor, the index of its parent in the store. */
   parents: Int32Array;
-  /** For each state, its own index after `indicesOf` of a store. */
+  /** For each successor, its index in the store. Filled by `StateStore.indicesOf`. */
   indices: Int32Array;
-  /** For each state, the move that leads to it: see `SOURCE_MASK`. Only tables have it. */
+  /**
+   * For each successor, a summary of the move that leads to it: see `SOURCE_MASK`. Only set when
+   * the kernel expands states from tables.
+   */
   origins: Int32Array;
   /** The number of successors in the buffer. */
   count = 0;
-  /** The number of successors that have been left out. See `RecentStates`. */
+  /**
+   * The number of successors that were left out because they had been visited recently. See
+   * `RecentStates`.
+   */
   droppedCount = 0;
   /** The number of enabled actions seen so far, including those that change nothing. */
   generated = 0;
-  /** Where the buffer is. A system writes fastest into its own memory. */
+  /** The memory that holds the buffer. A system writes fastest into a buffer in its own memory. */
   readonly memory: KernelMemory | undefined;
-  /** What the kernel knows about the buffer. */
+  /** The buffer's header, which the kernel reads. */
   readonly fields: Int32Array;
   readonly address: number;
 
@@ -72,9 +78,10 @@ export class Successors {
   }
 
   /**
-   * Writes the successors of the state at an address after those in the buffer.
+   * Appends the successors of the state at an address to the buffer.
    *
-   * @returns The new `count`, which the caller has to set, or why it isn't possible: see `expand` in `kernel.ts`.
+   * @returns The new `count`, which the caller has to set, or a negative error code: see `expand`
+   * in `kernel/expand.ts`.
    */
   expand(state: number, wordCount: number): number {
     this.fields[CAPACITY / 4] = this.capacity(wordCount);
@@ -99,7 +106,7 @@ export class Successors {
     return next;
   }
 
-  /** Adds all of another buffer. */
+  /** Appends all successors of another buffer. */
   addAll({ words, hashes, actions, count }: Successors, wordCount: number): void {
     this.reserve(count, wordCount);
     const start = this.count * wordCount;
@@ -140,9 +147,15 @@ export interface Expansion {
   readonly first: number;
   readonly end: number;
   readonly enough: number;
-  /** Recently visited states are left out, if given. The caller must store the others. */
+  /**
+   * If given, the successors that are in this cache of recent states are left out. The caller must
+   * store the others.
+   */
   readonly recent?: { readonly address: number } | undefined;
-  /** The results of tests of steps. Only states with known results are expanded. */
+  /**
+   * The address of the cached results for tests of steps. Expansion stops at a state that has a
+   * step without a cached result.
+   */
   readonly steps?: number | undefined;
   /** Whether the caller will store all successors. True by default. */
   readonly storesAll?: boolean | undefined;
@@ -166,19 +179,32 @@ export interface StateLayout extends Packing {
 export interface TransitionSystem {
   /** Contains the tables from which states get their hashes, and the stored states. */
   readonly memory: KernelMemory;
-  /** Whether `expand` only reads the tables in its memory. Then the kernel can expand many states at once. */
+  /**
+   * Whether `expand` only reads tables in the system's memory. The kernel can then expand many
+   * states at once.
+   */
   readonly isTable?: boolean;
-  /** Whether the kernel can write the successors for now, if `represent` is called for them afterwards. */
+  /**
+   * Whether the kernel can currently expand states from tables, provided that `represent` is then
+   * called on the successors.
+   */
   readonly isTableNow?: boolean;
-  /** An estimate of the memory for what it has computed, such as local states and their steps. */
+  /**
+   * An estimate of the memory for what the system has computed, such as local states and their
+   * steps.
+   */
   readonly bytes?: number;
-  /** The number of values that a slot has had so far. Values count from 0. Only tables have it. */
+  /**
+   * The number of values that a slot has had so far. Values count from 0. Only a system with tables
+   * has this function.
+   */
   readonly valueCount?: (slot: number) => number;
   /** Replaced by a new object whenever the packing of states changes. */
   readonly layout: StateLayout;
   /**
-   * Increases whenever something is computed for the first time. The system must assign the same numbers if it
-   * computes the same things in the same order. A search can be saved only if it is defined.
+   * Increases whenever the system computes something for the first time. The system must assign the
+   * same numbers if it computes the same things in the same order. A search can only be saved if
+   * this field is defined.
    */
   readonly computed?: number;
   /**
@@ -186,7 +212,7 @@ export interface TransitionSystem {
    * distributed search compute everything in the same order, so that all assign the same numbers.
    */
   isFrozen?: boolean;
-  /** Whether this has been computed. */
+  /** Whether a table entry has been computed. */
   isComputed?(missing: Missing): boolean;
   /** Computes what `represent` and the checks can need while the system is frozen. Called before it is frozen. */
   settle?(): void;
@@ -200,22 +226,29 @@ export interface TransitionSystem {
    */
   expand(words: Int32Array, offset: number, sink: Successors): void;
   /**
-   * Replaces the successors from `first` on by the representatives of their symmetry classes. Called after
-   * the steps have been checked. The layout changes only if the kernel has written them: then they are invalid.
+   * Replaces the successors from `first` on by the representatives of their symmetry classes.
+   * Called after the steps have been checked. The layout can only change if the kernel has written
+   * the successors, and they are then invalid.
    */
   represent?(sink: Successors, first: number): void;
   /** The numbers of the enabled actions that change nothing. `expand` doesn't write them. */
   stutterNumbers?(slots: Int32Array): readonly number[];
-  /** Whether the steps computed so far show that a state enables progress. It computes none, so false says nothing. */
+  /**
+   * Whether the steps computed so far show that a state enables progress. It computes no new steps,
+   * so false means unknown.
+   */
   hasKnownProgress?(slots: Int32Array): boolean;
   /** The role of an action in deadlock detection. By default, every action makes progress. */
   roleOf?(action: number): ActionRole;
 }
 
-/** A table entry that an expansion needs: the run of a slot value, or the result of an operator. */
+/**
+ * A table entry that an expansion needs: the list of moves (`run`) of a slot value, or the result
+ * of an operator for that value.
+ */
 export interface Missing {
   readonly kind: 'run' | 'operator';
-  /** The slot or the operator. */
+  /** The index of the slot or of the operator. */
   readonly of: number;
   readonly value: number;
 }
@@ -301,7 +334,9 @@ const knownMax = 2 ** 16;
 export class Deadlocks {
   readonly #system: TransitionSystem;
   readonly #sink = new Successors();
-  /** The role of each action, by number. A search needs at least one for each state. */
+  /**
+   * A cache of each action's role, by number. A search looks up at least one role for each state.
+   */
   readonly #roles: ActionRole[] = [];
   /**
    * The slots of known deadlocked states, as text. Searches usually reach the repaired states first.
@@ -313,8 +348,8 @@ export class Deadlocks {
   }
 
   /**
-   * Whether a successor from `first` on is reached by progress. If not, the state may still enable progress
-   * that changes nothing.
+   * Whether an action that makes progress leads to one of the successors from `first` on. If not,
+   * the state may still enable a stuttering step that counts as progress.
    */
   hasProgress({ actions, count }: Successors, first: number): boolean {
     for (let item = first; item < count; item += 1) {
@@ -369,7 +404,7 @@ export class Deadlocks {
   }
 
   #remember(states: ReadonlySet<string>): void {
-    // Checking a state without repairs is as fast as a lookup.
+    // Don't cache a state without repairs. Checking it again is as fast as a lookup.
     if (states.size === 1) return;
     if (this.#known.size + states.size > knownMax) this.#known.clear();
     for (const state of states) this.#known.add(state);
@@ -381,8 +416,9 @@ export interface Recurrence {
   /** For each action, 1 if a step with it may be on a cycle. */
   readonly actions: Int32Array;
   /**
-   * For each value of each slot, the number of its component. A step that leaves one isn't on a cycle. The values of a slot
-   * start where `SlotTables.slotBase` says.
+   * For each value of each slot, its strongly connected component in the graph of that slot's
+   * changes. A step that leaves a component isn't on a cycle. `SlotTables.slotBase` says where each
+   * slot's values start.
    */
   readonly components: Int32Array;
 }

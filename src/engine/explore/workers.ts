@@ -9,7 +9,10 @@ export interface Workers {
   readonly start: () => WorkerThread;
   /** How work is divided. Only tests change it. */
   readonly shape: RoundShape;
-  /** Prepares rounds. It comes with the threads, because the lab has none and needs no code for them. */
+  /**
+   * Starts the threads' rounds of expansion. It is passed in, so that the lab, which has no
+   * threads, doesn't bundle their code.
+   */
   readonly open: (system: TransitionSystem, store: StateStore, workers: Workers) => Rounds;
 }
 
@@ -25,17 +28,22 @@ export interface RoundShape {
   readonly chunkStates: number;
   /** The maximum number of chunks in a round. */
   readonly chunksMax: number;
-  /** The number of states to expand in a level for which threads are used. */
+  /** Threads are only used if a level has at least this many states left to expand. */
   readonly statesMin: number;
-  /** Threads are used only while the table entries to compute and the tests to run, for each state, are at most this. */
+  /**
+   * Threads are only used while the number of new table entries and uncached tests per state is at
+   * most this value.
+   */
   readonly workPerStateMax: number;
   /** The time after which the search gives up on a thread that doesn't finish. */
   readonly waitMaxMs: number;
-  /** The number of tests before threads can do without them, see `TestTable`. */
+  /**
+   * The number of tests to run before their results are cached for the threads: see `TestTable`.
+   */
   readonly testsMin?: number;
 }
 
-/** See `ParallelRounds`. */
+/** Expands ranges of states with several threads, one round at a time: see `ParallelRounds`. */
 export interface Rounds {
   /** Whether the threads have ended. From then on, the search has to expand all states itself. */
   readonly isClosed: boolean;
@@ -45,7 +53,7 @@ export interface Rounds {
    * Expands states from `first` on.
    *
    * @param levelEnd - The index after the last state of the level.
-   * @returns Undefined if the round is void. Then call `undo`.
+   * @returns Undefined if the round's results must be discarded. Then call `undo`.
    */
   readonly run: (
     first: number,
@@ -53,7 +61,7 @@ export interface Rounds {
     tests: SharedTests,
     own: OwnPart,
   ) => RoundResult | undefined;
-  /** Forgets the states of a void round. The store must have the layout of the system. */
+  /** Removes the states of a discarded round. The store must have the system's current layout. */
   readonly undo: () => void;
   /** Ends the threads. */
   readonly close: () => void;
@@ -67,17 +75,23 @@ export interface SharedTests {
   readonly isConstrained: boolean;
 }
 
-/** What a search does itself in a round. Each function returns false if a check finds something or fails. */
+/**
+ * The work that the main thread does in a round. Each function returns false if a check finds
+ * something or throws.
+ */
 export interface OwnPart {
   /** The buffer into which `expand` writes. */
   readonly successors: () => Successors;
-  /** Expands a state and checks everything about it but its successors. */
+  /**
+   * Expands a state, and checks it for a deadlock and its steps for violations. It doesn't check
+   * the successor states.
+   */
   readonly expand: (state: number) => boolean;
   /** Checks a new state. */
   readonly checkState: (words: Int32Array, offset: number) => boolean;
 }
 
-/** A round whose new states are stored. */
+/** The result of a completed round, whose new states are now stored. */
 export interface RoundResult {
   /** The index after the last expanded state. */
   readonly end: number;
@@ -85,7 +99,7 @@ export interface RoundResult {
   readonly outside: number;
 }
 
-/** The room for new states in a round, for each state to expand. */
+/** The number of new states for which a round reserves room, for each state that it expands. */
 const arrivalsPerState = 4;
 /** The maximum number of new states in a round. */
 export function newStatesMax({ chunkStates, chunksMax }: RoundShape): number {

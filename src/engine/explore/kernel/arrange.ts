@@ -25,11 +25,12 @@ import { i32, type bool, type usize } from './words.ts';
 /* The representatives of states under symmetry, see `CanonicalOrder`. See `kernel.ts` for the rules of these files. */
 
 /**
- * Replaces the states in a buffer by their representatives, from an item on: sorts interchangeable processes by color.
- * Returns the first item that it has left, because a table lacks an entry, the colors don't decide the order, or a value
- * has no room in the packing.
+ * Replaces the states in a buffer, from `first` on, by their representatives under symmetry. It
+ * sorts interchangeable processes by *color*, a hash that doesn't depend on their names. Returns
+ * the position of the first state that it couldn't handle: a table entry is missing, the colors
+ * don't determine the order, or a value doesn't fit into its bits.
  *
- * @param writes - Whether to replace them. Otherwise it only finds out whether it could.
+ * @param writes - Whether to replace the states. If false, it only finds out whether it could.
  */
 export function arrangeAll(
   order: usize,
@@ -47,7 +48,8 @@ export function arrangeAll(
   let state = pointer(sink + WORDS) + i32.mul(first, bytes);
   let item = first;
   for (; item < end; item++) {
-    // After an exchange, other moves are independent of the last one.
+    // Clear the record of the move that led here. After a permutation, other moves are independent
+    // of it.
     i32.store(origins + (item << 2), 0);
     if (!readColors(order, packing, state, values)) break;
     const sorted = sortedValues(order, values, slotCount);
@@ -61,7 +63,10 @@ export function arrangeAll(
   return item;
 }
 
-/** Writes the values of the slots of a state, and the colors of its processes. False if a value has no marks yet. */
+/**
+ * Unpacks the slots of a state, and computes the color (symmetry-invariant hash) of each process.
+ * False if a slot value isn't in the `MARKS` table yet.
+ */
 /* inline */ function readColors(order: usize, packing: usize, state: usize, values: usize): bool {
   const colorBytes = i32.load(order, MEMBER_COUNT) << 2;
   const colors = pointer(order + COLORS);
@@ -84,12 +89,15 @@ export function arrangeAll(
   return true;
 }
 
-/** Sorts the colors, and returns where the values are after the same exchanges. 0 if an image isn't known. */
+/**
+ * Sorts the processes by color, and applies the same swaps to the slot values. Returns the address
+ * of the permuted values, or 0 if a table entry is missing.
+ */
 /* inline */ function sortedValues(order: usize, values: usize, slotCount: i32): usize {
   const count = i32.load(order, MEMBER_COUNT);
   const groupEnds = pointer(order + GROUP_ENDS);
   const colors = pointer(order + COLORS);
-  // The images take turns in the two arrays after the values.
+  // The permuted values alternate between the two scratch arrays that follow `values`.
   const one = values + (slotCount << 2);
   const other = one + (slotCount << 2);
   let sorted = values;
@@ -114,13 +122,16 @@ export function arrangeAll(
   return sorted;
 }
 
-/** The images of values under the exchange of two processes, or 0. */
+/**
+ * The address of the tables that map each slot value to its value after swapping two processes. 0
+ * if they don't exist yet.
+ */
 /* inline */ function listsOf(order: usize, low: i32, high: i32): usize {
   const at = i32.mul(low, i32.load(order, MEMBER_COUNT)) + high;
   return pointer(pointer(order + EXCHANGES) + (at << 2));
 }
 
-/** The image of a value, or -1 if it isn't known. */
+/** The value that a slot value becomes when two processes are swapped, or -1 if it isn't known. */
 /* inline */ function imageOf(list: usize, value: i32): i32 {
   return value < i32.load(list, LIST_LENGTH) ? i32.load(pointer(list) + (value << 2)) - 1 : -1;
 }
@@ -137,7 +148,10 @@ export function arrangeAll(
   return true;
 }
 
-/** Whether exchanging neighbors of equal color is known to change nothing. */
+/**
+ * Whether it is known that swapping neighboring processes of equal color leaves the state
+ * unchanged.
+ */
 /* inline */ function areTiesAlike(order: usize, values: usize, slotCount: i32): bool {
   const count = i32.load(order, MEMBER_COUNT);
   const groupEnds = pointer(order + GROUP_ENDS);
@@ -172,7 +186,7 @@ function keeps(lists: usize, values: usize, slotCount: i32): bool {
   return true;
 }
 
-/** Writes values into a state, and returns its hash. */
+/** Packs slot values into a state, and returns its hash. */
 /* inline */ function pack(packing: usize, values: usize, state: usize): i32 {
   const slotCount = i32.load(packing, SLOT_COUNT);
   const zobrist = pointer(ZOBRIST);

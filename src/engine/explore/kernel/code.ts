@@ -1,4 +1,7 @@
-/** The bytes of `kernel.ts` in WebAssembly, as numbers, or 0. The tests and the programs of threads define it. */
+/**
+ * The WebAssembly bytes of `kernel.ts` as an array of numbers, or 0. The tests and the bundles for
+ * worker threads define this global.
+ */
 declare const kernelIntegers: readonly number[] | 0 | undefined;
 
 /**

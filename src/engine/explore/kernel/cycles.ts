@@ -22,14 +22,17 @@ import { isSame, pointer, stateAt, stateIn, valueAt } from './state.ts';
 import { find, firstEntry } from './table.ts';
 import { i32, type bool, type usize } from './words.ts';
 
-/* Steps that can be undone, see `Recurrence`. See `kernel.ts` for the rules of these files. */
+/**
+ * Finds the steps that may be on a cycle: see `Recurrence`. See `kernel.ts` for the rules of these
+ * files.
+ */
 
 /**
- * Writes all successors of the stored states in a list, from one place in it to another. Returns the place of the first state for
- * which a table lacks an entry or the buffer lacks room.
+ * Writes all successors of the stored states at the positions `first` to `end` of a list. Returns
+ * the position of the first state for which a table entry is missing or the buffer has no room.
  *
- * @param ends - Receives the end of each state's successors.
- * @param stutters - Receives the number of its steps that change nothing.
+ * @param ends - Receives, for each state, the end of its successors in the buffer.
+ * @param stutters - Receives, for each state, the number of its stuttering steps.
  */
 export function expandListed(
   sink: usize,
@@ -56,12 +59,15 @@ export function expandListed(
 }
 
 /**
- * Writes the index of each state in a buffer to which a step leads that may be on a cycle, and -1 for all others. The states
- * before the steps must be stored.
+ * For each successor in a buffer, writes its index in the store if its step may be on a cycle, and
+ * otherwise -1. The parents must be stored.
  *
- * @param actions - For each action, whether a step with it may be on a cycle. 0 if all steps may be.
- * @param components - For each slot value, the number of its component. A cycle never leaves one.
- * @returns A number that depends on all that is read ahead, so that no compiler leaves it out.
+ * @param actions - For each action, whether a step with it may be on a cycle. 0 if all steps may
+ * be.
+ * @param components - For each slot value, its strongly connected component. A cycle never leaves a
+ * component.
+ * @returns A number that depends on all prefetched data, so that no compiler removes the
+ * prefetching.
  */
 export function findRecurring(
   sink: usize,
@@ -81,7 +87,8 @@ export function findRecurring(
   const parents = pointer(sink + PARENTS);
   const indices = pointer(sink + INDICES);
   const words = pointer(sink + WORDS);
-  // The steps whose ends have to be looked up are listed where nothing else is needed now.
+  // The buffer's `ORIGINS` array is free now, so it holds the list of the steps whose targets must
+  // be looked up.
   const wanted = pointer(sink + ORIGINS);
   let wantedEnd = wanted;
   for (let item = 0; item < count; item++) {
@@ -117,7 +124,7 @@ export function findRecurring(
   return read;
 }
 
-/** Whether a step leaves the component of a slot's value. */
+/** Whether a step changes some slot to a value in another strongly connected component. */
 function leaves(components: usize, packing: usize, from: usize, to: usize): bool {
   let base = pointer(SLOT_BASE);
   let slot = packing + SLOTS;

@@ -55,14 +55,15 @@ import { i32, type bool, type usize } from './words.ts';
 /* The successors of states. See `kernel.ts` for the rules of these files. */
 
 /**
- * Writes the successors of a state into a buffer, from an item on. Returns the item after the last one, or why it ended early.
+ * Writes the successors of a state into a buffer, from position `first` on. Returns the position
+ * after the last successor, or `IS_MISSING` or `NEEDS_ROOM`.
  *
- * Independent moves, which have no slot in common, commute. So if the origin of a state is known, only one order is
- * expanded, as with sleep sets. Skipped moves still count as generated.
+ * Independent moves, which have no slot in common, commute. So if the move that led to the state is
+ * known, only one order is expanded, as with sleep sets. Skipped moves still count as generated.
  *
- * @param recent - A cache of recently visited states. Those that are in it aren't written. 0 for none.
+ * @param recent - A cache of recently visited states, which aren't written. 0 for none.
  * @param known - The hash of the state, or 0 if it isn't known.
- * @param origin - How the state was reached, or 0 to write all successors.
+ * @param origin - The move that led to the state (see `SOURCE_MASK`), or 0 to write all successors.
  */
 export function expand(
   sink: usize,
@@ -201,19 +202,19 @@ export function expand(
   return item;
 }
 
-/** Notes which entry a table lacks. */
+/** Records in the buffer's header which table entry is missing. */
 function reportMissing(sink: usize, table: i32, value: i32): i32 {
   i32.store(sink, table, MISSING);
   i32.store(sink, value, MISSING_VALUE);
   return IS_MISSING;
 }
 
-/** Forgets that the successors of a state were visited, because they won't be stored. */
+/** Removes a state's successors from the cache of recent states, because they won't be stored. */
 function forget(sink: usize, recent: usize, first: i32, end: i32): void {
   if (recent === 0) return;
   const hashes = pointer(sink + HASHES);
   const bytes = i32.load(pointer(PACKING));
-  // The first word of a state isn't 0.
+  // The first word of a state is never 0, so writing 0 clears the entry.
   for (let item = first; item < end; item++) {
     const hash = i32.load(hashes + (item << 2));
     i32.store(recent + i32.mul(hash & RECENT_MASK, bytes), 0);
@@ -225,8 +226,9 @@ function forget(sink: usize, recent: usize, first: i32, end: i32): void {
 }
 
 /**
- * A mask of slots. A move of this source that touches none of them commutes with the move that led to the state, so it is
- * counted without writing its successor. The mask has all slots if every move of the source must be followed.
+ * A bit mask of slots, for skipping moves. A move from `source` that touches none of these slots
+ * commutes with the move that led to the state, so it is counted but its successor isn't written.
+ * All bits are set if no move from `source` may be skipped.
  */
 /* inline */ function touchedBefore(origin: i32, source: i32, skipsUnchanged: bool): i32 {
   const isEarlier = source < (origin & SOURCE_MASK) && !skipsUnchanged;
@@ -237,7 +239,10 @@ function forget(sink: usize, recent: usize, first: i32, end: i32): void {
   return source > SOURCE_MASK ? 0 : touches | source;
 }
 
-/** Whether no effect disables a move. It was tried before the last move, so all results are known. */
+/**
+ * Whether none of a move's effects disables it. The move was already tried in the parent state, so
+ * the tables have all results.
+ */
 function isPossible(
   state: usize,
   slots: usize,
@@ -257,7 +262,10 @@ function isPossible(
   return true;
 }
 
-/** Where the result of an operator for a value is, in pages of 32 results. The change of the hash follows it. */
+/**
+ * The address of an operator's result for a slot value. Results are stored in pages of 32, and each
+ * is followed by its change of the hash.
+ */
 /* inline */ function cellOf(
   operators: usize,
   directory: usize,
@@ -271,11 +279,14 @@ function isPossible(
 }
 
 /**
- * Expands stored states until they have `enough` successors. Returns the first state that it hasn't expanded. It also
- * stops before a state that needs more than tables, or that may be deadlocked.
+ * Expands stored states until they have `enough` successors. Returns the first state that it hasn't
+ * expanded. It also stops before a state that needs a missing table entry, or that may be
+ * deadlocked.
  *
- * @param steps - Tests of steps, or 0. It also stops before a state if they may find something.
- * @param storesAll - Whether all successors will be stored. Otherwise, only stored states are in the cache.
+ * @param steps - The cached results for tests of steps, or 0. Expansion stops before a state whose
+ * steps the tests may match.
+ * @param storesAll - Whether all successors will be stored. If not, successors aren't added to the
+ * cache of recent states.
  */
 export function expandAll(
   sink: usize,
@@ -289,7 +300,8 @@ export function expandAll(
 ): i32 {
   const parents = pointer(sink + PARENTS);
   const bytes = i32.load(pointer(PACKING));
-  // Tests need all steps, and states outside the constraint count each time.
+  // Successors can't be skipped if tests must see every step, or if each occurrence of a state
+  // outside the constraint must be counted.
   const isPlain = steps === 0 && storesAll;
   const cache: usize = isPlain ? recent : 0;
   let count = i32.load(sink, COUNT);
@@ -297,7 +309,8 @@ export function expandAll(
   let generated = 0;
   let expanded = first;
   while (expanded < end && count + droppedCount < enough) {
-    // A state outside the constraint is never expanded, so then no successor can be left to another state.
+    // Skipping a commuting move relies on another state being expanded. With a constraint, that
+    // state may be outside it, so no move is skipped.
     const origin = originAt(store, expanded);
     const hash = origin === 0 ? 0 : i32.load(origin, ORIGIN_HASH);
     const move = origin === 0 || cache === 0 ? 0 : i32.load(origin);
@@ -326,9 +339,10 @@ export function expandAll(
 }
 
 /**
- * Removes recently visited states from an item on, and keeps the order of the others. Returns their end.
+ * Removes recently visited states from a buffer, starting at `first`, and keeps the order of the
+ * others. Returns the new end of the buffer.
  *
- * @param enters - Whether to enter the others into the cache.
+ * @param enters - Whether to add the remaining states to the cache.
  */
 export function dropRecent(
   sink: usize,

@@ -6,226 +6,284 @@ import type { usize } from './words.ts';
  */
 
 /* The tables of a system at fixed addresses, see `SlotTables`. */
-/** Points to the part of the hash for each slot value. */
+/** Points to the table of each slot value's contribution to the hash of a state. */
 export const ZOBRIST: usize = 16;
-/** Points to the run of moves of each slot value. */
+/** Points to the table that gives the position of each slot value's moves. */
 export const RUNS: usize = 20;
 /** Points to the operators that deliver the heads of channels. */
 export const HEADS: usize = 24;
-/** Points to the start of each slot in the three tables above. */
+/** Points to the index at which each slot starts in the tables `ZOBRIST`, `RUNS` and `HEADS`. */
 export const SLOT_BASE: usize = 28;
-/** Points to the runs of moves, see `Arena`. */
+/** Points to the encoded moves: see `Arena`. */
 export const MOVES: usize = 32;
-/** Points to the first page of each operator. */
+/** Points to the index of each operator's first page in `DIRECTORY`. */
 export const OPERATOR_BASE: usize = 36;
-/** Points to the pages of all operators. */
+/** Points to the directory of the pages that hold the operators' results. */
 export const DIRECTORY: usize = 40;
-/** Points to the results in the pages. */
+/** Points to the results of all operators, in pages of 32. */
 export const CELLS: usize = 44;
-/** Points to the packing of a state: {@link SLOTS}. */
+/** Points to the description of how slots are packed into a state: see {@link SLOTS}. */
 export const PACKING: usize = 48;
-/** Points to the sources of moves: {@link FEED}. */
+/** Points to the list of the sources of moves, such as processes and channels: see {@link FEED}. */
 export const OWNERS: usize = 52;
-/** The number of sources. */
+/** The number of sources of moves. */
 export const OWNER_COUNT: usize = 56;
 
-/* A packing. It begins with the bytes of a state. */
+/**
+ * The fields of a packing, which says where each slot is in a state. The first field is the size of
+ * a state in bytes.
+ */
 /** The number of slots. */
 export const SLOT_COUNT: usize = 4;
-/** Each slot begins with the place of its word in the state. */
+/**
+ * The start of the entries for the slots. Each entry begins with the byte offset of the slot's word
+ * in a state.
+ */
 export const SLOTS: usize = 8;
-/** The number of bits to the right of a slot. */
+/** The position of a slot's lowest bit in its word. */
 export const SHIFT: usize = 4;
-/** The bits of a slot, moved to the right. */
+/** The bit mask for a slot's value, after shifting it down. */
 export const MASK: usize = 8;
-/** The length of a slot in a packing. */
+/** The size of one slot's entry in a packing. */
 export const SLOT_BYTES = 12;
 
-/* A source of moves. It begins with its slot. */
-/** The fifo channel that delivers to the slot, or -1. */
+/** The fields of a source of moves, such as a process. The first field is its slot. */
+/** The slot of the fifo channel that delivers to this source, or -1. */
 export const FEED: usize = 4;
 /** Whether to skip moves that change nothing. */
 export const SKIPS_UNCHANGED: usize = 8;
-/** The length of a source. */
+/** The size of the entry for one source of moves. */
 export const OWNER_BYTES = 12;
 
-/* A run: the moves of one slot value, see `Arena`. It begins with its end, and the moves follow these fields. */
-/** The number of its moves. */
+/**
+ * The header of a run, which is the list of moves of one slot value: see `Arena`. The first field
+ * is the end of the run, and the moves follow the header.
+ */
+/** The number of moves in a run. */
 export const MOVE_COUNT: usize = 4;
-/** The number of its stuttering steps, which aren't listed. */
+/** The number of a run's stuttering steps, which aren't among its moves. */
 export const STUTTER_COUNT: usize = 8;
-/** Bits for the slots that its moves read or change, plus 1 if a move makes progress. */
+/**
+ * A bit mask of the slots that a run's moves read or change. The lowest bit is set if a move makes
+ * progress.
+ */
 export const RUN_TOUCHES: usize = 12;
-/** The length of these fields. */
+/** The size of a run's header. */
 export const RUN_BYTES = 16;
 
-/* A move. It begins with the new value of its slot, and its effects follow these fields. */
-/** The number of its action. */
+/**
+ * The header of a move. The first field is the new value of its slot, and its effects follow the
+ * header.
+ */
+/** The number of a move's action. */
 export const MOVE_ACTION: usize = 4;
-/** Twice the number of its effects, plus 1 if it makes progress. */
+/** Twice the number of a move's effects, plus 1 if the move makes progress. */
 export const MOVE_EFFECTS: usize = 8;
-/** How its new value changes the hash. */
+/** The value to XOR into the hash for the change of the move's own slot. */
 export const MOVE_HASH: usize = 12;
-/** Bits for the slots that it reads or changes. */
+/** A bit mask of the slots that a move reads or changes. */
 export const MOVE_TOUCHES: usize = 16;
-/** The length of these fields. */
+/** The size of a move's header. */
 export const MOVE_BYTES = 20;
 
-/* An effect of a move on another slot. It begins with that slot. */
+/** The fields of a move's effect on another slot. The first field is that slot. */
 /** The operator that is applied to the slot. */
 export const EFFECT_OPERATOR: usize = 4;
-/** The length of an effect. */
+/** The size of an effect. */
 export const EFFECT_BYTES = 8;
 
-/* A cell: the result of an operator for one value. It begins with the new value. */
-/** How the new value changes the hash. */
+/**
+ * The fields of a cell, which holds the result of an operator for one slot value. The first field
+ * is the new value.
+ */
+/** The value to XOR into the hash for this change of the slot. */
 export const CELL_HASH: usize = 4;
 
-/* The move that has led to a state, as far as its successors need it: its origin. 0 if that isn't known. */
-/** The bits of the move's source: 1 for the first one. The other bits are those of the slots that it reads or changes. */
+/**
+ * The *origin* of a state summarizes the move that led to it, so that expanding the state can skip
+ * commuting moves. 0 means unknown.
+ */
+/**
+ * The bits of an origin that hold the number of the move's source, counted from 1. The other bits
+ * are a mask of the slots that the move reads or changes.
+ */
 export const SOURCE_MASK = 255;
-/** In a store, the hash of the state follows its origin. */
+/** The offset of a stored state's hash, which follows its origin. */
 export const ORIGIN_HASH: usize = 4;
 
-/* A buffer of successors, see `Successors`. */
-/** Points to the states. */
+/** The header of a buffer of successors: see `Successors`. */
+/** Points to the packed successor states. */
 export const WORDS: usize = 0;
 /** Points to the hash of each state. */
 export const HASHES: usize = 4;
 /** Points to the action that leads to each state. */
 export const ACTIONS: usize = 8;
-/** Points to the state before each state. */
+/** Points to the index of each state's parent. */
 export const PARENTS: usize = 12;
 /** Points to the index of each state after a lookup. */
 export const INDICES: usize = 16;
-/** Points to the origin of each state: {@link SOURCE_MASK}. */
+/** Points to a summary of the move that led to each state: see {@link SOURCE_MASK}. */
 export const ORIGINS: usize = 52;
-/** The number of states for which there is room. */
+/** The number of states for which the buffer has room. */
 export const CAPACITY: usize = 20;
-/** The number of states. */
+/** The number of states in the buffer. */
 export const COUNT: usize = 24;
 /** The number of actions that the last expansion found enabled. */
 export const GENERATED: usize = 28;
-/** The number of successors that it left out, because they were visited recently. */
+/**
+ * The number of successors that the last expansion left out, because they were visited recently.
+ */
 export const DROPPED: usize = 32;
-/** Whether one of the actions makes progress. */
+/** Whether the last expansion found an action that makes progress. */
 export const IS_PROGRESS: usize = 36;
-/** What `expand` needs when it returns {@link IS_MISSING}: an operator, or `~slot` for the run of a slot. */
+/**
+ * The table entry that is missing when `expand` returns {@link IS_MISSING}: an operator, or `~slot`
+ * for the moves of a slot.
+ */
 export const MISSING: usize = 40;
-/** The value of the slot for which it needs this. */
+/** The slot value for which the table entry is missing. */
 export const MISSING_VALUE: usize = 44;
 /** The number of new states outside the constraint that the last insertion left out. */
 export const OUTSIDE_COUNT: usize = 56;
 
-/* A store of states, see `StateStore`. */
+/** The header of a store of states: see `StateStore`. */
 /** Points to the hash table. */
 export const TABLE: usize = 0;
-/** The number of its entries, a power of two. */
+/** The number of entries in the hash table, a power of two. */
 export const TABLE_LENGTH: usize = 4;
 /**
- * Points to four pointers for each segment: to its states, and to their parents and origins or 0. Each origin is followed by
- * the hash of the state.
+ * Points to the list of segments, with four integers for each. They point to the segment's states,
+ * parents and origins. The last two may be 0.
  */
 export const SEGMENTS: usize = 8;
-/** A segment has two to the power of this many states. */
+/** The base-2 logarithm of the number of states in a segment. */
 export const STATE_BITS: usize = 12;
 /** The number of stored states. */
 export const STORED: usize = 16;
-/** Points to the packing of the stored states. */
+/** Points to the description of how slots are packed into the stored states. */
 export const STORE_PACKING: usize = 20;
-/** The free entry at which the last lookup ended. */
+/** The empty hash table entry at which the last lookup ended. */
 export const FREE: usize = 24;
 
-/* A segment of a store. It begins with the pointer to its states. */
-/** Points to their parents. */
+/** The fields of a segment of the store. The first field points to its states. */
+/** Points to the parents of a segment's states. */
 export const SEGMENT_PARENTS: usize = 4;
-/** Points to their origins. */
+/** Points to the origin and the hash of each of a segment's states: see {@link SOURCE_MASK}. */
 export const SEGMENT_ORIGINS: usize = 8;
 
-/* The part of a thread in a round, see `Round`. */
-/** Points to the new states of all threads, each with its first parent and its hash. */
+/** The fields that each thread has while several threads expand states together: see `Round`. */
+/**
+ * Points to the *arrivals*: the new states that all threads have found in this round, each followed
+ * by its first parent and its hash.
+ */
 export const ARRIVALS: usize = 0;
-/** The hash, counted from the end of the state. */
+/** The offset of a new state's hash, counted from the end of the state. */
 export const ARRIVAL_HASH: usize = 4;
-/** The bytes of the parent and the hash. */
+/** The size of the parent and the hash that follow each new state. */
 export const ARRIVAL_BYTES = 8;
-/** Points to a log. */
+/** Points to the thread's log of the parents that it has assigned to new states. */
 export const LOG: usize = 4;
-/** The place for the next new state of this thread. */
+/** The index in `ARRIVALS` for this thread's next new state. */
 export const ARRIVAL: usize = 8;
-/** The number of notes in the log. */
+/** The number of entries in the thread's log. */
 export const LOGGED: usize = 12;
 
-/* A note in a log: a new state got a parent. It begins with the state's number among the arrivals. */
+/**
+ * The fields of a log entry, which says that a new state got a parent. The first field is the
+ * state's index in `ARRIVALS`.
+ */
 /** The place of the state in the hash table. */
 export const NOTE_PLACE: usize = 4;
 /** The index of the parent. */
 export const NOTE_PARENT: usize = 8;
-/** The origin of the state: {@link SOURCE_MASK}. */
+/** The move that led to the state: see {@link SOURCE_MASK}. */
 export const NOTE_ORIGIN: usize = 12;
-/** The length of a note. */
+/** The size of a log entry. */
 export const NOTE_BYTES = 16;
-/** The parent in the last note of a log. */
+/** The parent index that marks the end of a log. */
 export const LAST = 0x7fffffff;
 
-/* The results of tests, see `TestTable`. It begins with the bytes of the first readings. */
-/** Points to the readings for the first code. */
+/**
+ * The header of the cached test results: see `TestTable`. The first field is the size of the list
+ * that `READINGS` points to.
+ */
+/** Points to the list of slots that form the first integer of the cache key. */
 export const READINGS: usize = 4;
-/** Points to the readings for the second code. */
+/** Points to the list of slots that form the second integer of the cache key. */
 export const SECOND_READINGS: usize = 8;
-/** The bytes of these. */
+/** The size of the list that `SECOND_READINGS` points to. */
 export const SECOND_BYTES: usize = 12;
-/** Points to an entry for each result: {@link RESULT_VALUE}. */
+/** Points to the hash table of cached results: see {@link RESULT_VALUE}. */
 export const RESULTS: usize = 16;
-/** The number of entries for results, minus one. */
+/** The number of entries in the hash table of results, minus one. */
 export const RESULTS_MASK: usize = 20;
 
-/* An entry for a result. It begins with the first code plus one. */
-/** The second code. */
+/** The fields of a cached result. The first field is the first integer of the key, plus one. */
+/** The second integer of the key. */
 export const RESULT_SECOND: usize = 4;
-/** The result. */
+/** The cached result: `INSIDE`, `QUIET` or `OUTSIDE`. */
 export const RESULT_VALUE: usize = 8;
-/** The length of an entry. */
+/** The size of the entry for a cached result. */
 export const RESULT_BYTES = 12;
 
-/* A reading begins like a slot in a packing. */
-/** Points to the class of each value. */
+/**
+ * The fields of a reading, which adds one slot to a cache key. It begins with the same fields as a
+ * slot's entry in a packing.
+ */
+/**
+ * Points to the class of each slot value. Values that no test distinguishes have the same class.
+ */
 export const CLASSES: usize = 12;
-/** The number of bits to the right of the class in the code. */
+/** The bit position of the slot's class in the cache key. */
 export const CLASS_SHIFT: usize = 16;
-/** The length of a reading. */
+/** The size of one slot's entry in the lists `READINGS` and `SECOND_READINGS`. */
 export const READING_BYTES = 20;
 
-/* What sorts interchangeable processes, see `CanonicalOrder`. They are numbered from 0, group by group. */
-/** The number of these processes. */
+/**
+ * The tables for sorting interchangeable processes under symmetry: see `CanonicalOrder`. These
+ * processes are numbered from 0, group by group.
+ */
+/** The number of interchangeable processes. */
 export const MEMBER_COUNT: usize = 0;
-/** Points to the end of each one's group. */
+/**
+ * Points to a list that has, for each interchangeable process, the index after the last process of
+ * its group.
+ */
 export const GROUP_ENDS: usize = 4;
-/** Points to a list for each slot: for each value, 1 if it is known, and what it adds to the color of each process. */
+/**
+ * Points to a table for each slot. For each slot value, it has 1 if the value is known, and then
+ * the value's contribution to the color (sort key) of each process.
+ */
 export const MARKS: usize = 8;
-/** Points to a pointer for each pair of them, or 0: to a list for each slot, with the image of each value plus one. */
+/**
+ * Points to one pointer for each pair of interchangeable processes, or 0. That points to a table
+ * for each slot, which maps each value to its value after swapping the pair, plus one.
+ */
 export const EXCHANGES: usize = 12;
-/** Points to room for their colors. */
+/** Points to scratch space for the color (sort key) of each process. */
 export const COLORS: usize = 16;
-/** Points to room for the slots of three states. */
+/** Points to scratch space for the slots of three states. */
 export const VALUES: usize = 20;
 
-/* The list of a slot, see `SlotLists`. It begins with a pointer. */
-/** The number of values for which it has room. */
+/**
+ * The header of a slot's table for symmetry: see `SlotLists`. The first field points to its
+ * entries.
+ */
+/** The number of slot values for which the table has room. */
 export const LIST_LENGTH: usize = 4;
-/** The slot that its images belong to. */
+/** The slot to which this slot's value moves when the processes are swapped. */
 export const LIST_TARGET: usize = 8;
-/** The length of these fields. */
+/** The size of the header of a slot's table. */
 export const LIST_BYTES = 12;
 
-/** The state satisfies the constraint. */
+/** A cached test result: the state satisfies the constraint, and the other tests haven't run. */
 export const INSIDE = 1;
-/** It does, and no test finds anything. */
+/** A cached test result: the state satisfies the constraint, and no test matches it. */
 export const QUIET = 2;
-/** It doesn't, and no test finds anything. */
+/** A cached test result: the state is outside the constraint, and no test matches it. */
 export const OUTSIDE = 3;
 
-/** An entry without a result. */
+/** Marks a table entry that hasn't been computed. */
 export const UNKNOWN = -1;
 
 /** `expand` returns this if a table lacks an entry. */
@@ -233,5 +291,8 @@ export const IS_MISSING = -1;
 /** `expand` returns this if the buffer is too small. */
 export const NEEDS_ROOM = -2;
 
-/** A cache of recently visited states has one entry more than this. So many fit into the processor's cache. */
+/**
+ * The size of the cache of recently visited states, minus one. That many states fit into the
+ * processor's cache.
+ */
 export const RECENT_MASK = 0xffff;

@@ -2,7 +2,7 @@ import { kernelCode } from './code.ts';
 import * as plainKernel from './kernel.ts';
 import { useBlocks } from './words.ts';
 
-/** The functions of `kernel.ts`, in WebAssembly or as they are. */
+/** The functions of `kernel.ts`, either compiled to WebAssembly or as plain JavaScript. */
 export type Kernel = typeof plainKernel;
 
 /** The part of WebAssembly that this module uses. A runtime without a compiler may lack it. */
@@ -29,19 +29,24 @@ export interface GrowingMemory {
 
 const pageBytes = 2 ** 16;
 const firstPages = 16;
-/** 4 GiB, and less for devices that refuse it. */
+/**
+ * The maximum memory sizes to try, in pages of 64 KiB: 4 GiB, and then less for devices that refuse
+ * that much.
+ */
 const pageLimits = [2 ** 16, 2 ** 14, 2 ** 12];
 
-/** Arrays begin at a line of the processor's cache. */
+/** Arrays are aligned to the processor's cache lines. */
 const lineBytes = 64;
-/** The fields at fixed addresses, see `kernel.ts`. */
+/** The bytes reserved for the fields at fixed addresses: see `fields.ts`. */
 const headBytes = lineBytes;
-/** An address is the number of a block times this, plus the place in it. */
+/**
+ * The memory consists of blocks of at most this size. An address is `block * blockBytes + offset`.
+ */
 const blockBytes = 2 ** 32;
 /** The number of blocks that pointers can reach. */
 const blocksMax = (2 ** 31 * lineBytes) / blockBytes;
 
-/** The program is compiled once. It is undefined if that isn't possible. */
+/** Caches the compiled WebAssembly module. `program` is undefined if compiling isn't possible. */
 let compiled: { readonly program: object | undefined } | undefined;
 
 function program(): object | undefined {
@@ -54,7 +59,7 @@ function program(): object | undefined {
           : new WebAssembly.Module(kernelCode),
     };
   } catch {
-    // A page may forbid it.
+    // A web page's content security policy may forbid compiling WebAssembly.
     compiled = { program: undefined };
   }
   return compiled.program;
@@ -76,7 +81,10 @@ function newMemory(limits: readonly number[]): GrowingMemory | undefined {
 export interface Packing {
   readonly wordCount: number;
   readonly slotCount: number;
-  /** For each slot: the word that contains it, the bits to the right of it, and its bits. */
+  /**
+   * For each slot: the index of the word that contains it, the position of its lowest bit, and its
+   * bit mask.
+   */
   readonly wordOf: ArrayLike<number>;
   readonly shiftOf: ArrayLike<number>;
   readonly maskOf: ArrayLike<number>;
@@ -105,14 +113,14 @@ export class KernelMemory {
   readonly #shared: GrowingMemory | undefined;
   #kernel: Kernel = plainKernel;
   readonly #blocks: Int32Array[];
-  /** By address. */
+  /** The free ranges of the memory, sorted by address. */
   readonly #gaps: Gap[];
-  /** For each block, the end of what has ever been used. What follows is 0. */
+  /** For each block, the end of the part that has ever been used. The rest is still zero. */
   readonly #usedEnds: number[];
 
   readonly #packings = new WeakMap<Packing, Int32Array>();
 
-  /** Whether this thread may use a part of the memory only. */
+  /** Whether this is only a part of another thread's memory, so that it can't grow. */
   readonly #isPart: boolean;
 
   /**
@@ -143,12 +151,15 @@ export class KernelMemory {
     return this.#blocks[0]!;
   }
 
-  /** Takes notice that the thread to which the memory belongs has made it larger. */
+  /** Updates the view of the memory after the thread that owns it has grown it. */
   set buffer(buffer: Int32Array) {
     if (buffer.length > this.buffer.length) this.#blocks[0] = buffer;
   }
 
-  /** The memory of an array, for another thread. It must be shared. */
+  /**
+   * Describes the memory of an array, so that another thread can allocate within it. Requires
+   * {@link isShared}.
+   */
   partOf(array: Int32Array): MemoryPart {
     const start = this.addressOf(array);
     return { memory: this.#shared!, start, end: start + array.byteLength };
@@ -161,9 +172,9 @@ export class KernelMemory {
   }
 
   /**
-   * Makes an array.
+   * Allocates an array.
    *
-   * @param isZero - Whether its integers must be 0. Otherwise, they can be anything.
+   * @param isZero - Whether to fill it with zeros. Otherwise its contents are arbitrary.
    */
   allocate(length: number, isZero = true): Int32Array {
     const bytes = Math.max(1, Math.ceil((4 * length) / lineBytes)) * lineBytes;
@@ -178,7 +189,7 @@ export class KernelMemory {
     return array;
   }
 
-  /** Lets others use the memory of an array. */
+  /** Frees the memory of an array for later allocations. */
   free(array: Int32Array): void {
     const start = this.addressOf(array);
     const bytes = Math.max(1, Math.ceil(array.byteLength / lineBytes)) * lineBytes;
@@ -189,7 +200,8 @@ export class KernelMemory {
   addressOf(array: Int32Array): number {
     if (this.#blocks.length === 1) return array.byteOffset;
     const { buffer, byteOffset } = array;
-    // Each time the first block grows, it has another buffer.
+    // An array with an unknown buffer is in the first block, which gets a new buffer each time it
+    // grows.
     const block = this.#blocks.findLastIndex((one) => one.buffer === buffer);
     return Math.max(0, block) * blockBytes + byteOffset;
   }
@@ -207,7 +219,7 @@ export class KernelMemory {
     }
   }
 
-  /** How states are packed, as the kernel reads it. */
+  /** A layout in the format that the kernel reads. */
   packing(layout: Packing): Int32Array {
     const known = this.#packings.get(layout);
     if (known !== undefined) return known;
@@ -234,7 +246,8 @@ export class KernelMemory {
     const missing = bytes - (last === undefined ? 0 : end - last.start);
     const pages = Math.ceil(missing / pageBytes);
     if (this.#shared !== undefined && this.#blocks.length === 1) {
-      // Growing takes as long as for a few pages.
+      // Grow by at least an eighth, because growing by many pages takes no longer than growing by a
+      // few.
       const ample = Math.max(pages, Math.ceil(end / pageBytes / 8));
       for (const more of [ample, pages]) {
         try {
@@ -271,7 +284,7 @@ export class KernelMemory {
     const at = after < 0 ? gaps.length : after;
     const before = gaps[at - 1];
     const next = gaps[at];
-    // An array lies in one block.
+    // Don't merge gaps across blocks, because an array must lie within one block.
     const gap = before?.end === start && start % blockBytes !== 0 ? before : { start, end };
     gap.end = end;
     if (gap !== before) gaps.splice(at, 0, gap);

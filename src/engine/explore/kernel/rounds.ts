@@ -25,7 +25,10 @@ import { copy, isSame, pointer, stateIn } from './state.ts';
 import { GROUP_MASK, setOrigin, START_SHIFT } from './table.ts';
 import { i32, type bool, type usize } from './words.ts';
 
-/* What several threads do at once, see `ParallelRounds`. See `kernel.ts` for the rules of these files. */
+/**
+ * Stores new states from several threads at once: see `ParallelRounds`. See `kernel.ts` for the
+ * rules of these files.
+ */
 
 /**
  * Inserts the states of a batch while other threads do the same. A new state keeps the first of its parents.
@@ -61,7 +64,8 @@ export function arrive(sink: usize, store: usize, part: usize, first: i32, end: 
     let found = -1;
     while (found < 0) {
       const place = table + ((group + at) << 2);
-      // An entry is written once. If this value is old, it is 0, and the exchange returns the new one.
+      // Each entry is written only once. So a stale read can only give 0, and the
+      // compare-and-exchange then returns the current value.
       let entry = i32.load(place);
       if (entry === 0) {
         const claim = (hash & ~mask) | (stored + arrival + 1);
@@ -77,7 +81,8 @@ export function arrive(sink: usize, store: usize, part: usize, first: i32, end: 
         if (index < stored) {
           if (isSame(stateIn(segments, bits, bytes, index), state, bytes)) break;
         } else {
-          // The state was written before its entry, and this makes it visible.
+          // The other thread wrote the state before its table entry. This atomic load makes the
+          // state visible here.
           i32.atomic.load(place);
           const known = arrivals + i32.mul(index - stored, size);
           if (isSame(known, state, bytes)) {
@@ -103,7 +108,7 @@ export function arrive(sink: usize, store: usize, part: usize, first: i32, end: 
   i32.store(part, logged, LOGGED);
 }
 
-/** Replaces a parent by an earlier one. Returns whether it was later. */
+/** Atomically lowers a new state's parent index to `parent`. Returns whether it has changed. */
 function lower(place: usize, parent: i32): bool {
   let known = i32.load(place);
   while (parent < known) {
@@ -114,7 +119,10 @@ function lower(place: usize, parent: i32): bool {
   return false;
 }
 
-/** The number of new states in a part of a log. A state counts where its first parent was noted. */
+/**
+ * The number of new states in a part of a thread's log. Each state is counted only at the entry
+ * with its lowest parent.
+ */
 export function countNew(store: usize, arrivals: usize, log: usize, count: i32): i32 {
   const bytes = i32.load(pointer(store + STORE_PACKING));
   let found = 0;
@@ -128,8 +136,8 @@ export function countNew(store: usize, arrivals: usize, log: usize, count: i32):
 }
 
 /**
- * Stores new states under their final indices, from `first` on: those of two logs, by their parents. The logs end with a note
- * that has the greatest parent.
+ * Stores the new states from two logs in the order of their parents, with final indices from
+ * `first` on. Each log ends with an entry whose parent is `LAST`.
  */
 export function numberNew(
   store: usize,

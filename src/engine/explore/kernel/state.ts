@@ -14,7 +14,7 @@ import { i32, type bool, type usize } from './words.ts';
 
 /* States in memory. See `kernel.ts` for the rules of these files. */
 
-/** The address that a field holds, which is a multiple of 64. */
+/** Reads a pointer field and returns the address, which is the stored value times 64. */
 /* inline */ export function pointer(field: usize): usize {
   const place: usize = i32.load(field);
   return place * 64;

@@ -27,10 +27,16 @@ import { i32, type bool, type usize } from './words.ts';
 
 /** A group of entries in the hash table fills one line of the processor's cache. A probe starts where the hash says. */
 export const GROUP_MASK = 15;
-/** The first bits of a hash say where a probe starts in its group. */
+/**
+ * The shift that leaves the top four bits of a hash. They select where a probe starts within its
+ * group of entries.
+ */
 export const START_SHIFT = 28;
 
-/** The address of an entry. A shift would overflow in the largest table. */
+/**
+ * The address of a hash table entry. It multiplies instead of shifting, because a shift would
+ * overflow in the largest table.
+ */
 /* inline */ export function entryAt(table: usize, index: i32): usize {
   const place: usize = index;
   return table + place * 4;
@@ -43,9 +49,10 @@ export const START_SHIFT = 28;
 }
 
 /**
- * The index of a state, or -1 if it isn't stored. Then the free entry where it belongs is noted.
+ * The index of a stored state. If it isn't stored, returns -1 and records the empty entry where it
+ * belongs in `FREE`.
  *
- * An entry has the index plus one in its low bits, and the high bits of the hash.
+ * An entry has the state's index plus one in its low bits, and the high bits of the hash.
  */
 export function find(store: usize, state: usize, hash: i32): i32 {
   const mask = i32.load(store, TABLE_LENGTH) - 1;
@@ -107,7 +114,7 @@ export function add(store: usize, state: usize, hash: i32, parent: i32, origin: 
   i32.store(entryAt(pointer(store + TABLE), i32.load(store, FREE)), (hash & ~mask) | (index + 1));
 }
 
-/** Notes how a stored state was reached first. */
+/** Records the parent of a stored state, the move that first reached it, and its hash. */
 /* inline */ export function setOrigin(
   segments: usize,
   bits: i32,
@@ -126,7 +133,10 @@ export function add(store: usize, state: usize, hash: i32, parent: i32, origin: 
   i32.store(origins + (at << 3), hash, ORIGIN_HASH);
 }
 
-/** The address of the origin and the hash of a stored state, or 0. */
+/**
+ * The address at which the move that first reached a stored state is recorded, followed by the
+ * state's hash. 0 if these aren't kept.
+ */
 /* inline */ export function originAt(store: usize, index: i32): usize {
   const bits = i32.load(store, STATE_BITS);
   const origins = pointer(pointer(store + SEGMENTS) + ((index >>> bits) << 4) + 8);
@@ -134,8 +144,9 @@ export function add(store: usize, state: usize, hash: i32, parent: i32, origin: 
 }
 
 /**
- * Reads what the probes of a batch will need first, so that it is in the cache. Independent reads overlap, while the reads
- * of a probe depend on each other. Returns a number that depends on all, so that no compiler leaves them out.
+ * Prefetches what the hash table probes of a batch will read first. Independent reads overlap,
+ * while the reads of one probe depend on each other. Returns a number that depends on all reads, so
+ * that no compiler removes them.
  */
 export function readAhead(sink: usize, store: usize, count: i32): i32 {
   const table = pointer(store + TABLE);
@@ -159,11 +170,13 @@ export function readAhead(sink: usize, store: usize, count: i32): i32 {
 }
 
 /**
- * Looks for the states of a batch from an item on, and adds the new ones. Without `adds`, it stops at the first new one.
- * Returns the item at which it stopped. There must be room for all.
+ * Looks up the states of a batch from position `first` on, and adds the new ones. If `adds` is
+ * false, it stops at the first new state instead. Returns the position at which it stopped. The
+ * store must have room for the whole batch.
  *
- * @param tests - If not 0, new states outside the constraint are only counted. It stops at one with an unknown result.
- * @param recent - If not 0, a cache of recently visited states that gets all stored ones.
+ * @param tests - The cached test results, or 0. If given, new states outside the constraint are
+ * only counted, and insertion stops at a state without a cached result.
+ * @param recent - The cache of recently visited states, or 0. It gets all stored states.
  */
 export function insert(
   sink: usize,
@@ -218,7 +231,7 @@ export function findAll(sink: usize, store: usize, count: i32): void {
   }
 }
 
-/** Writes an entry for a state that has none. */
+/** Adds a hash table entry for a stored state that has none. */
 function place(store: usize, hash: i32, index: i32): void {
   const table = pointer(store + TABLE);
   const mask = i32.load(store, TABLE_LENGTH) - 1;
@@ -236,7 +249,7 @@ function hashAt(store: usize, index: i32): i32 {
   return hashOf(pointer(store + STORE_PACKING), stateAt(store, index));
 }
 
-/** Makes entries for the states from an index on. */
+/** Adds hash table entries for the stored states from `first` on. */
 export function index(store: usize, first: i32): void {
   const count = i32.load(store, STORED);
   for (let state = first; state < count; state++) place(store, hashAt(store, state), state);
@@ -250,10 +263,12 @@ export function sumOfHashes(store: usize, first: i32, end: i32): i32 {
 }
 
 /**
- * Enters the states of a table into one of twice the length, without reading them: an entry has the next bit of its hash.
+ * Moves the entries of the hash table into a table of twice the length. It rarely has to read a
+ * state, because each entry contains the next bit of its hash.
  *
- * An entry is in the group that its hash selects, unless the group before is full. Then, and if the table is so large that
- * its entries no longer have the bits that select the start, the hash is computed again.
+ * The hash is only recomputed in two cases: the previous group is full, so that the entry may have
+ * overflowed from there, or the table is so large that entries no longer contain the bits that
+ * select the start of a probe.
  */
 export function moveTable(store: usize, old: usize, length: i32): void {
   const hasStart = length < 1 << START_SHIFT;
@@ -272,7 +287,7 @@ export function moveTable(store: usize, old: usize, length: i32): void {
   }
 }
 
-/** Reads the states of a group, like `readAhead`. */
+/** Prefetches the states that a group of hash table entries refers to. */
 function readGroup(store: usize, group: usize, mask: i32): i32 {
   let read = 0;
   for (let at = 0; at <= GROUP_MASK; at++) {

@@ -25,7 +25,10 @@ import { i32, type bool, type usize } from './words.ts';
 
 /* Tests of states and steps, see `TestTable`. See `kernel.ts` for the rules of these files. */
 
-/** Joins the classes of the slots that some readings ask about. */
+/**
+ * Computes one integer of the cache key for a state, by packing the classes of the slots that the
+ * tests read.
+ */
 /* inline */ function codeOf(state: usize, first: usize, end: usize): i32 {
   let code = 0;
   for (let reading = first; reading < end; reading += READING_BYTES) {
@@ -36,7 +39,9 @@ import { i32, type bool, type usize } from './words.ts';
   return code;
 }
 
-/** The stored result for two codes, or 0. `findPair` in JavaScript looks in the same places. */
+/**
+ * The cached test result for a key, or 0. It probes the same entries as `findPair` in JavaScript.
+ */
 /* inline */ function resultFor(results: usize, mask: i32, one: i32, other: i32): i32 {
   const hash = i32.mul(i32.mul(one + 1, -1640531535) ^ other, -2048144789);
   let place = (hash ^ (hash >>> 15)) & mask;
@@ -59,7 +64,10 @@ export function resultAt(tests: usize, state: usize): i32 {
   return resultFor(pointer(tests + RESULTS), i32.load(tests, RESULTS_MASK), one, other);
 }
 
-/** Whether tests certainly find nothing in the steps from a state to those in a buffer that differ from it. */
+/**
+ * Whether cached results show that no test matches any step from a state to its successors in a
+ * buffer. Stuttering steps are ignored.
+ */
 export function areQuiet(sink: usize, tests: usize, state: usize, from: i32, end: i32): bool {
   const first = pointer(tests + READINGS);
   const second = pointer(tests + SECOND_READINGS);
@@ -82,7 +90,10 @@ export function areQuiet(sink: usize, tests: usize, state: usize, from: i32, end
   return true;
 }
 
-/** The first stored state from one to another for which tests may find something. */
+/**
+ * The first stored state between `from` and `end` that the tests may match, according to their
+ * cached results.
+ */
 export function nextOpen(store: usize, tests: usize, from: i32, end: i32): i32 {
   const segments = pointer(store + SEGMENTS);
   const bits = i32.load(store, STATE_BITS);
@@ -92,7 +103,7 @@ export function nextOpen(store: usize, tests: usize, from: i32, end: i32): i32 {
   return state;
 }
 
-/** Like `nextOpen`, for states in a list. Each takes `size` bytes there. */
+/** Like `nextOpen`, for an array of states that take `size` bytes each. */
 export function nextOpenIn(list: usize, size: i32, tests: usize, from: i32, end: i32): i32 {
   let state = from;
   while (state < end && resultAt(tests, list + i32.mul(state, size)) === QUIET) state++;
@@ -100,8 +111,8 @@ export function nextOpenIn(list: usize, size: i32, tests: usize, from: i32, end:
 }
 
 /**
- * Removes the successors outside the constraint from an item on, and keeps the order of the others. Returns their end, or -1 if
- * a result is unknown.
+ * Removes the successors outside the constraint from a buffer, starting at `first`, and keeps the
+ * order of the others. Returns the new end of the buffer, or -1 if a state has no cached result.
  */
 export function removeOutside(sink: usize, tests: usize, first: i32, count: i32): i32 {
   const bytes = i32.load(pointer(PACKING));

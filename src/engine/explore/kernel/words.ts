@@ -5,9 +5,9 @@
  * 2^32, and so on. WebAssembly can use the first block only.
  */
 
-/** A 32-bit integer with sign. */
+/** A signed 32-bit integer. */
 export type i32 = number;
-/** An address, without sign. */
+/** An unsigned address. */
 export type usize = number;
 /** True or false. In WebAssembly, 1 or 0. */
 export type bool = boolean;
@@ -31,7 +31,7 @@ function blockOf(address: usize): Int32Array {
 export const i32 = {
   load: (address: usize, offset: usize = 0): i32 => {
     const at = address + offset;
-    // A shift uses the lowest 32 bits of a number, which is the place in its block.
+    // A shift only uses the lowest 32 bits of the address, which are the offset within its block.
     return blockOf(at)[at >>> 2]!;
   },
   store: (address: usize, value: i32, offset: usize = 0): void => {

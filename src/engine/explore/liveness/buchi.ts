@@ -4,15 +4,16 @@ import { FaultlineError, unreachable } from '../../../base/errors.ts';
  * Translates a formula into an automaton that accepts the behaviors that satisfy it. To search for
  * violations, translate the negation.
  *
- * A state of the automaton is a set of formulas that must hold from here on, and a level: how many of the
- * `until` formulas have, in turn, not been postponed since the last accepting state.
+ * A state of the automaton is a set of formulas that must hold from here on, and a level. The level
+ * counts how many of the `until` formulas, in a fixed order, have been fulfilled since the last
+ * accepting state.
  *
- * Cost: exponential in the size of the formula in the worst case. Typical formulas need a few states.
- * Source: Couvreur, "On-the-fly Verification of Linear Temporal Logic", FM 1999, for the sets; Gastin &
- * Oddoux, "Fast LTL to Büchi Automata Translation", CAV 2001, for the levels.
+ * Cost: exponential in the size of the formula in the worst case. Typical formulas need a few
+ * states. Source: Couvreur, "On-the-fly Verification of Linear Temporal Logic", FM 1999, for the
+ * sets; Gastin & Oddoux, "Fast LTL to Büchi Automata Translation", CAV 2001, for the levels.
  *
- * @throws FaultlineError `FL305` if a proposition isn't a number from 0 to 29, or if the formula is too
- * large, such as a conjunction of more than eleven `[] <> p`.
+ * @throws FaultlineError `FL305` if a proposition isn't a number from 0 to 29, or if the formula is
+ * too large, such as a conjunction of more than eleven `[] <> p`.
  */
 export function buchiOf(formula: TemporalFormula): Buchi {
   if (expandedSize(formula) > sizeMax) throw tooLarge();
@@ -62,7 +63,9 @@ function allChoices(choices: Choices, initial: bigint): ReadonlyMap<bigint, read
   return found;
 }
 
-/** The formulas that some choice postpones, one bit each. */
+/**
+ * The `until` formulas that any of the choices postpones to the next state, each as a single bit.
+ */
 function promisesOf(choices: readonly Choice[]): readonly bigint[] {
   const all = choices.reduce((bits, { postponed }) => bits | postponed, 0n);
   return [...all.toString(2)]
@@ -91,7 +94,10 @@ export interface Buchi {
   readonly edges: readonly (readonly BuchiEdge[])[];
 }
 
-/** An edge of {@link Buchi}. It reads the state that the behavior leaves. */
+/**
+ * An edge of a {@link Buchi} automaton. Its condition is evaluated in the source state of the
+ * behavior's step.
+ */
 export interface BuchiEdge {
   readonly to: number;
   /** The propositions that must be true. */
@@ -114,18 +120,19 @@ interface Choice {
 }
 
 /**
- * The maximum number of choices for a formula. It is enough for a conjunction of eleven `[] <> p`, which
- * takes 4 s.
+ * The maximum number of `Choice` objects that a translation may create. It is enough for a
+ * conjunction of eleven `[] <> p`, which takes 4 s.
  */
 const choicesMax = 32_768;
 
 const free: Choice = { requires: 0, forbids: 0, next: 0n, postponed: 0n };
 
 /**
- * Computes the choices for formulas. Each formula gets a bit when it first occurs.
+ * Computes the ways to satisfy a formula, as in a tableau. Each formula gets a bit when it first
+ * occurs.
  *
- * `p until q` holds if q holds, or if p holds and `p until q` holds one step later. `p release q` holds if q
- * holds, and either p holds or `p release q` holds one step later.
+ * `p until q` holds if q holds, or if p holds and `p until q` holds one step later. `p release q`
+ * holds if q holds, and either p holds or `p release q` holds one step later.
  */
 class Choices {
   readonly #formulas: NormalFormula[] = [];
@@ -133,7 +140,7 @@ class Choices {
   readonly #known = new Map<string, readonly Choice[]>();
   #made = 0;
 
-  /** The bits of the formulas that must all hold for this one to hold. */
+  /** The set of a formula's conjuncts, as a bit mask. */
   bitsOf(formula: NormalFormula): bigint {
     if (formula.kind === 'constant' && formula.value) return 0n;
     if (formula.kind === 'and') return this.bitsOf(formula.left) | this.bitsOf(formula.right);
@@ -233,7 +240,7 @@ class Choices {
   }
 }
 
-/** Removes each choice that is at least as strict as another one. */
+/** Removes each way to satisfy a formula that requires at least as much as another way. */
 function weakest(choices: readonly Choice[]): readonly Choice[] {
   let kept: Choice[] = [];
   for (const choice of choices) {
@@ -378,7 +385,7 @@ function literal(proposition: number, negated: boolean): NormalFormula {
 }
 
 function next(operand: NormalFormula): NormalFormula {
-  // If a formula holds either always or never, it needn't wait for the next state.
+  // `next p` equals `p` if `p` holds either in all states of a behavior or in none.
   const isTimeless = isEventual(operand) && isUniversal(operand);
   return isTimeless ? operand : { key: `X${operand.key}`, kind: 'next', operand };
 }
@@ -422,12 +429,18 @@ function shorterLater(kind: 'until' | 'release', left: NormalFormula, right: Nor
   return left.key === right.left.key ? right : undefined;
 }
 
-/** Whether the formula holds in a state if it holds in a later one. */
+/**
+ * Whether the formula is a pure eventuality, such as `<> p`: if it holds in a later state, it holds
+ * now.
+ */
 function isEventual(formula: NormalFormula): boolean {
   return isClosed(formula, 'until');
 }
 
-/** Whether the formula holds in all later states if it holds in one. */
+/**
+ * Whether the formula is purely universal, such as `[] p`: if it holds now, it holds in all later
+ * states.
+ */
 function isUniversal(formula: NormalFormula): boolean {
   return isClosed(formula, 'release');
 }

@@ -6,9 +6,12 @@ import { grown, StepReader, type TransitionGraph } from './stored-graph.ts';
 
 /** Behaviors that leave the bounds of a search while they wait for a goal. */
 export interface CutOffWaits {
-  /** A shortest path after which no path within the bounds reaches the goal. Undefined if one always does. */
+  /**
+   * A shortest path to a *trap*: a waiting state from which no path within the bounds reaches the
+   * goal. Undefined if there is no such state.
+   */
   readonly trap: Prefix | undefined;
-  /** The fewest steps after the trap until one leaves the bounds. */
+  /** The fewest steps from the end of the `trap` path to a state outside the bounds. */
   readonly stepsToBounds: number | undefined;
 }
 
@@ -49,12 +52,12 @@ export function* findCutOffWaits(
   return { trap, stepsToBounds: yield* besides(held, stepsToBounds(graph, states.at(-1)!)) };
 }
 
-/** The number of traps in a sample. */
+/** The maximum number of paths that {@link sampleTraps} returns. */
 const trapsMax = 64;
 
 /**
- * The paths to some waiting states that can't reach the goal within the bounds. The sample is densest among the first states,
- * because these have most of the bounds left.
+ * The paths to some waiting states that can't reach the goal within the bounds. The sample is
+ * densest among the first states, because these are furthest from the bounds.
  *
  * @returns Undefined if no behavior waits.
  *
@@ -91,7 +94,10 @@ export function* sampleTraps(
   });
 }
 
-/** For each accepting state of the automaton, the marks of all states. */
+/**
+ * For each accepting state of the automaton, marks which states of the graph may wait, reach the
+ * goal or leave the bounds.
+ */
 function* markWaits(found: Explored, question: LassoQuestion) {
   const { automaton, labels, graph } = question;
   const moves = new AutomatonMoves(automaton);
@@ -133,11 +139,13 @@ const leavesBounds = 4;
 const statesPerPart = 512;
 
 /**
- * Marks the states from which a path leads to the goal, and those in which a waiting behavior can leave the bounds.
+ * Marks the states from which a path leads to the goal, and those in which a waiting behavior can
+ * leave the bounds.
  *
- * Most steps lead to later states, so it goes backward. Only a state without a marked successor has to be remembered.
+ * Most steps lead to states with higher indices, so the states are visited in reverse order. Only a
+ * state without a marked successor has to be remembered as a predecessor.
  *
- * @param first - The mark of a state before its steps are known.
+ * @param first - The initial mark of a state, before its steps are considered.
  */
 function* markStates(
   found: Explored,
@@ -176,12 +184,12 @@ class Predecessors {
     this.#heads = new Int32Array(marks.length);
   }
 
-  /** The memory of the links, and what they need when they grow next. */
+  /** The memory for the links, including their next growth. */
   get bytes(): number {
     return 2.5 * this.#links.byteLength;
   }
 
-  /** Adds a state that was read, with its steps. */
+  /** Adds the state at position `at` of a `StepReader`'s batch, with its steps. */
   addState({ members, ends, targets }: StepReader, at: number): void {
     const marks = this.#marks;
     const state = members[at]!;
@@ -220,7 +228,10 @@ class Predecessors {
   }
 }
 
-/** The fewest steps from a state until one leaves the bounds, including that one. Undefined if none does. */
+/**
+ * The length of a shortest path from a state to a state outside the bounds. Undefined if there is
+ * none.
+ */
 function* stepsToBounds(
   graph: TransitionGraph,
   start: number,

@@ -16,7 +16,10 @@ export interface CycleGraph {
   readonly offsets: Int32Array;
   /** The target of each transition, or -1 if no cycle can continue there. */
   readonly targets: Int32Array;
-  /** The action number of each transition. Actions that are never fair are listed only if they have a target. */
+  /**
+   * The action number of each transition. Actions without a fairness assumption are only listed if
+   * their target may be on a cycle.
+   */
   readonly actions: Int32Array;
 }
 
@@ -30,14 +33,16 @@ interface CycleHints {
 /**
  * Finds the states that are on cycles, or in which a behavior can stay, with their transitions.
  *
- * Most steps can never be undone. `recurrence` tells this for many of them, and only the others are looked up. The
- * states on cycles are then expanded again, because fairness depends on all their actions.
+ * Most steps aren't on any cycle. `recurrence` shows this for many of them, so only the targets of
+ * the others are looked up. The states on cycles are then expanded again, because fairness depends
+ * on all their actions.
  *
- * Cost: one or two expansions per open state, one or two probes for each step that may be undone, 5 bytes per state,
- * 8 bytes for each of these steps, and 8 bytes for each transition of the states that remain.
+ * Cost: one or two expansions per state that passes `isOpen`, one or two probes and 8 bytes for
+ * each step that may be on a cycle, 5 bytes per state, and 8 bytes for each transition of the
+ * states that remain.
  *
- * @param fairness - The fair classes of each property that will be checked. Without fairness, a behavior can stay in any
- * state, so these needn't be listed.
+ * @param fairness - The fairness classes of each property that will be checked. Leave out
+ * properties without fairness, whose behaviors can stay in any state.
  * @param isOpen - Whether a cycle through a state could violate a property.
  */
 export function* cycleGraph(
@@ -98,12 +103,15 @@ class TransitionList {
   #stateCount = 0;
   #count = 0;
 
-  /** The present memory, and what the arrays need when they grow next. */
+  /** The current memory, including the next growth of the arrays. */
   get bytes(): number {
     return 8 * 2.5 * (this.#states.length + this.#targets.length);
   }
 
-  /** Adds the steps to other states that may be undone, and the state if it has any. */
+  /**
+   * Adds a state's steps that may be on a cycle, except for self-loops. The state is only added if
+   * it has such a step.
+   */
   addLinks({ members, ends, targets }: StepReader, at: number): void {
     const state = members[at]!;
     const before = this.#count;
@@ -113,7 +121,7 @@ class TransitionList {
     if (this.#count > before) this.#begin(state, before);
   }
 
-  /** Adds a state with all steps that are fair or may be undone. */
+  /** Adds a state, with all its steps that have a fairness assumption or may be on a cycle. */
   addAll(reader: StepReader, at: number, isFair: (action: number) => boolean): void {
     const { members, ends, targets, actions } = reader;
     this.#begin(members[at]!, this.#count);
@@ -144,7 +152,10 @@ class TransitionList {
     this.#count += 1;
   }
 
-  /** The graph of the added states, with their own numbers. `count` is the number of all states. */
+  /**
+   * The graph of the added states, renumbered from 0. `count` is the number of states in the whole
+   * graph.
+   */
   graph(count: number): CycleGraph {
     const states = this.#states.subarray(0, this.#stateCount);
     const targets = this.#targets.subarray(0, this.#count);

@@ -5,15 +5,16 @@ import { AutomatonMoves, pairsPerPart, type LassoQuestion } from './product.ts';
 import { strongComponents, type Edges } from './strong-components.ts';
 
 /**
- * Finds the strongly connected components with a fair accepting cycle, whether or not a behavior reaches them.
+ * Finds the strongly connected components with a fair accepting cycle, whether or not a behavior
+ * reaches them.
  *
- * If a component enables a class with strong fairness but never takes it, a part of the component may not
- * enable it. The states that enable it are removed, and the rest is searched again.
+ * If a component enables a strongly fair class of actions but never takes it, a fair cycle must
+ * avoid the states that enable the class. These states are removed, and the rest is searched again.
  *
- * Cost: 24 bytes per pair of a state on cycles and a state of the automaton on cycles, and 8 bytes per transition between
- * them. One visit of each transition, and another one each time that states are removed, which happens at most once per
- * class with strong fairness.
- * Source: Emerson & Lei, "Modalities for model checking", Sci. Comput. Program. 8(3), 1987, §4.
+ * Cost: 24 bytes per pair of a state on cycles and a state of the automaton on cycles, and 8 bytes
+ * per transition between them. One visit of each transition, and another one each time that states
+ * are removed, which happens at most once per class with strong fairness. Source: Emerson & Lei,
+ * "Modalities for model checking", Sci. Comput. Program. 8(3), 1987, §4.
  *
  * @returns The pairs of each component, numbered as in `Product`.
  */
@@ -58,7 +59,7 @@ export function* fairComponents(
   return found;
 }
 
-/** Adds the states and steps of a component to an empty judge. */
+/** Resets a `FairnessJudge`, and adds all states and steps of a component to it. */
 function addAll(
   judge: FairnessJudge,
   { offsets, targets, actions }: PairGraph,
@@ -77,7 +78,7 @@ function addAll(
   }
 }
 
-/** Removes the transitions of all pairs but those that are left. */
+/** Removes every transition whose source or target isn't marked in `isLeft`. */
 function removeOthers({ offsets, targets }: PairGraph, isLeft: Uint8Array): void {
   for (const [pair, mark] of isLeft.entries()) {
     for (let edge = offsets[pair]!; edge < offsets[pair + 1]!; edge += 1) {
@@ -86,7 +87,10 @@ function removeOthers({ offsets, targets }: PairGraph, isLeft: Uint8Array): void
   }
 }
 
-/** The nodes of each component with a cycle. There can be millions of small ones, so they share one list. */
+/**
+ * Yields the nodes of each strongly connected component that has a cycle. There can be millions of
+ * small components, so the same array is reused for each.
+ */
 function* cyclesIn(
   { offsets, targets }: Edges,
   components: Int32Array,
@@ -109,16 +113,16 @@ function* cyclesIn(
 }
 
 /**
- * The pairs that a fair accepting cycle can pass through, and their transitions. A transition that no cycle continues has
- * the target -1.
+ * The part of the product of state graph and automaton that a fair accepting cycle can pass
+ * through. Its nodes are called pairs. A transition that is on no cycle has the target -1.
  */
 interface PairGraph extends Edges {
   readonly actions: Int32Array;
   readonly bytes: number;
   readonly isAccepting: (pair: number) => boolean;
-  /** The state of a pair in the whole graph. */
+  /** The index in the whole state graph of a product node's state. */
   readonly stateOf: (pair: number) => number;
-  /** The number of a pair in `Product`. */
+  /** The number that `Product` uses for a node of this graph. */
   readonly numberOf: (pair: number) => number;
 }
 
@@ -178,7 +182,10 @@ export function acceptingCycles(automaton: Buchi) {
   const known: (readonly (readonly number[])[])[] = [];
   return {
     places,
-    /** For each of the places, the indices of the next places once the automaton has read these propositions. */
+    /**
+     * For each automaton state in `places`, the indices in `places` of its successors after reading
+     * a label.
+     */
     after: (label: number) =>
       (known[label] ??= places.map((place) =>
         moves

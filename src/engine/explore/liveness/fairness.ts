@@ -7,8 +7,8 @@ export interface FairClasses {
   /** The classes of an action, by its number. */
   of(action: number): readonly number[];
   /**
-   * The classes that a step with an action doesn't postpone: those of the action, and those with weak fairness whose
-   * wait it interrupts.
+   * The fairness classes that a step with this action satisfies: the action's own classes, and the
+   * weakly fair classes whose wait the step interrupts.
    */
   served(action: number): readonly number[];
   /**
@@ -21,7 +21,8 @@ export interface FairClasses {
 const noClasses: readonly number[] = [];
 
 /**
- * Finds the classes that a behavior postpones forever if it repeats some states and steps. It is unfair if there are any.
+ * Decides whether a cycle is fair. It finds the fairness classes that a behavior postpones forever
+ * if it repeats the added states and steps.
  *
  * Cost: one lookup for each class of each action that is added.
  */
@@ -29,11 +30,14 @@ export class FairnessJudge {
   readonly #fair: FairClasses;
   readonly #required: readonly number[];
   #stateCount = 0;
-  /** For each class, the number of states that enable it, the last of these, and whether a step serves it. */
+  /**
+   * For each fairness class: the number of states that enable it, the last such state, and whether
+   * a step satisfies it.
+   */
   readonly #enabled: number[] = [];
   readonly #last: number[] = [];
   readonly #served: number[] = [];
-  /** The classes that were added, and those that are required. */
+  /** The fairness classes that have occurred since the last `clear`, and the required ones. */
   readonly #classes: number[];
 
   /** @param required - The classes that a behavior has to take, enabled or not. */
@@ -67,17 +71,19 @@ export class FairnessJudge {
     }
   }
 
-  /** Whether a behavior is unfair if it never takes a step while this action is enabled. */
+  /**
+   * Whether an action has a fairness assumption, so that a behavior can't stop while it is enabled.
+   */
   isFair(action: number): boolean {
     return this.#fair.of(action).length > 0;
   }
 
-  /** Adds a step. Its state must be added, too. */
+  /** Adds a step. Also add its source state, with {@link addState}. */
   addStep(action: number): void {
     this.serve(this.#fair.served(action));
   }
 
-  /** Adds classes that the behavior doesn't postpone, whatever its steps. */
+  /** Marks fairness classes as satisfied, whatever steps the behavior takes. */
   serve(classes: readonly number[] = noClasses): void {
     for (const one of classes) {
       if (this.#served[one] === 1) continue;
@@ -91,7 +97,7 @@ export class FairnessJudge {
     if (this.#last[one] === 0 && this.#served[one] === 0) this.#classes.push(one);
   }
 
-  /** Fills the lists up to a class. There may be more classes than when the last one was added. */
+  /** Extends the arrays to include a class. New classes can appear while the judge is in use. */
   #makeRoom(one: number): void {
     while (this.#enabled.length <= one) {
       this.#enabled.push(0);
@@ -106,7 +112,7 @@ export class FairnessJudge {
     return (this.#enabled[one] ?? 0) >= statesMin || this.#required.includes(one);
   }
 
-  /** The classes that are postponed. */
+  /** The fairness classes that the added cycle postpones forever. */
   postponed(): readonly number[] {
     return this.#classes.filter((one) => this.isPostponed(one));
   }

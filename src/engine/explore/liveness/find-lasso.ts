@@ -46,7 +46,9 @@ export function* findLasso(question: LassoQuestion): Pausable<Lasso | undefined,
   const components = yield* besides(question.graph.bytes, fairComponents(question));
   if (components.length === 0) return undefined;
   yield product.bytes + 4 * product.size;
-  /** For each pair, the number of its component, or 0. */
+  /**
+   * For each node of the product, the number of its fair component, counted from 1, or 0 for none.
+   */
   const numbers = new Int32Array(product.size);
   for (const [at, pairs] of components.entries()) for (const pair of pairs) numbers[pair] = at + 1;
   const entry = yield* besides(
@@ -65,7 +67,10 @@ export function* findLasso(question: LassoQuestion): Pausable<Lasso | undefined,
   return rolledUp(lasso, (left, right) => left === right);
 }
 
-/** Tests whether the automaton, in one of its states, accepts a behavior that stays in a state of the graph. */
+/**
+ * Tests whether the automaton, started in its state `place`, accepts the behavior that stays in
+ * `state` forever.
+ */
 type StopTest = (state: number, place: number) => boolean;
 
 /**
@@ -90,7 +95,10 @@ function canWait({ fair, servedIn }: LassoQuestion, state: number, action: numbe
   return classes.length === 0 || classes.every((one) => servedIn?.(state).includes(one));
 }
 
-/** Whether there is a state that enables no fair action, and a state of the automaton that lets a behavior stay there. */
+/**
+ * Whether a behavior may be able to stop: some state enables no fair action, and the automaton
+ * accepts staying there forever from one of its states.
+ */
 function mayStop(question: LassoQuestion, accepts: StopTest): boolean {
   const { cycles, graph, automaton, fair } = question;
   const places = [...automaton.edges.keys()];
@@ -196,32 +204,32 @@ function isFair(
   return judge.postponed().length === 0;
 }
 
-/** Pairs of a product that contain a fair accepting cycle. */
+/** A strongly connected component of the product graph that contains a fair accepting cycle. */
 interface FairComponent {
-  /** The pair that was reached first. */
+  /** The component's node that the search reached first. */
   readonly entry: number;
-  /** All pairs of the component. */
+  /** All nodes of the component, numbered as in `Product`. */
   readonly pairs: readonly number[];
 }
 
-/** A step of a cycle: its action number and the next pair. */
+/** A step of a cycle: its action number and the next node of the product graph. */
 interface CycleStep {
   readonly action: number;
   readonly pair: number;
 }
 
 /**
- * Builds a fair accepting cycle through the entry of a component. It goes to the nearest pair that adds
- * something required, until nothing is missing, and then back.
+ * Builds a fair accepting cycle through the entry of a component. It repeatedly goes to the nearest
+ * node (pair) of the product that meets another requirement, and returns to the entry once all are
+ * met.
  *
- * The cycle needs an accepting pair and an action of each class that is enabled in all its states (weak
- * fairness) or in one of them (strong fairness). These classes depend on the path.
+ * The cycle needs an accepting pair and an action of each class that is enabled in all its states
+ * (weak fairness) or in one of them (strong fairness). These classes depend on the path.
  *
- * Cost: one breadth-first search of the component for each requirement, 4 bytes per pair of the product and
- * 16 per pair of the component. The cycle is short but not always shortest, because finding a shortest one is
- * NP-hard.
- * Source: Clarke, Grumberg, McMillan & Zhao, "Efficient generation of counterexamples and witnesses in
- * symbolic model checking", DAC 1995.
+ * Cost: one breadth-first search of the component for each requirement, 4 bytes per pair of the
+ * product and 16 per pair of the component. The cycle is short but not always shortest, because
+ * finding a shortest one is NP-hard. Source: Clarke, Grumberg, McMillan & Zhao, "Efficient
+ * generation of counterexamples and witnesses in symbolic model checking", DAC 1995.
  */
 function* fairCycle(
   product: Product,
@@ -234,7 +242,8 @@ function* fairCycle(
   const wanted = new Wanted(product, entry);
   const steps: CycleStep[] = [];
   const isAtEntry = () => steps.length > 0 && steps.at(-1)!.pair === entry;
-  // The path back can enable another class with strong fairness.
+  // The path back to the entry can enable another strongly fair class, so check the requirements
+  // again.
   while (wanted.isMissing() || !isAtEntry()) {
     const helps = wanted.isMissing()
       ? (edge: number, pair: number) => wanted.helps(edge, pair)
@@ -248,7 +257,10 @@ function* fairCycle(
   return steps;
 }
 
-/** The requirements that the cycle doesn't meet yet. */
+/**
+ * The requirements that a cycle under construction doesn't meet yet: an accepting state, and the
+ * postponed fairness classes.
+ */
 class Wanted {
   readonly #product: Product;
   readonly #judge: FairnessJudge;
@@ -266,7 +278,7 @@ class Wanted {
     return this.#accepting || this.#postponed.length > 0;
   }
 
-  /** Whether a step meets a requirement. */
+  /** Whether a step meets a requirement that is still open. */
   helps(edge: number, pair: number): boolean {
     const product = this.#product;
     if (this.#accepting && product.isAccepting(pair)) return true;
@@ -301,7 +313,7 @@ class Wanted {
 /** Finds shortest paths within a component. */
 class Walk {
   readonly #product: Product;
-  /** For each pair, its index in the component plus one, or 0 outside. */
+  /** For each node of the product, its index in the component plus one, or 0 if it is outside. */
   readonly #places: Int32Array;
   readonly #queue: Int32Array;
   readonly #parents: Int32Array;
@@ -316,7 +328,7 @@ class Walk {
     this.#edges = new Int32Array(pairs.length);
   }
 
-  /** The shortest path with at least one step whose last step is wanted. */
+  /** A shortest nonempty path from `start` whose last step passes `isWanted`. */
   from(start: number, isWanted: (edge: number, pair: number) => boolean): readonly CycleStep[] {
     const product = this.#product;
     const { graph, excluded } = product.question;
@@ -422,7 +434,7 @@ function distinct(labels: Labels): readonly number[] {
   const found = new Set<number>();
   let last: number | undefined;
   for (let state = 0; state < labels.length; state += 1) {
-    // Neighbors in the search usually have the same label.
+    // Consecutive states usually have the same label.
     if (labels[state] !== last) found.add((last = labels[state]!));
   }
   return [...found];

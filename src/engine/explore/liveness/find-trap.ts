@@ -3,27 +3,35 @@ import { StepReader } from './stored-graph.ts';
 
 /** What {@link findTrap} looks for. Actions and states are given by number. */
 export interface TrapQuestion {
-  /** Whether an action is of the wanted kind. */
+  /** Whether an action is of the kind that must remain reachable. */
   readonly isWanted: (action: number) => boolean;
-  /** Whether a path may take another action. If it leaves the bounds of the search, it counts as wanted. */
+  /**
+   * Whether a path may use an action that isn't wanted. A usable step that leaves the bounds of the
+   * search counts as wanted.
+   */
   readonly isUsable: (action: number) => boolean;
-  /** Whether a state doesn't need a wanted step. */
+  /** Whether a state is exempt: it needn't lead to a wanted step, and reaching it is enough. */
   readonly isFree: (state: number) => boolean;
 }
 
 /**
- * Finds a state from which no path leads to a step of some kind, nor to a state that doesn't need one.
+ * Finds a state from which no path leads to a wanted step or to an exempt state: see
+ * {@link TrapQuestion}.
  *
  * @returns That state, or -1 if there is none.
  *
- * Cost: one byte and one expansion for each state, the last ones first, because most steps lead to later states. Then a
- * short search from each state that is left, which ends at a state from which a wanted step is known.
+ * Cost: one byte and one expansion for each state, in reverse order, because most steps lead to
+ * later states. Then a short search from each remaining state, which ends at a state that is known
+ * to lead to a wanted step.
  */
 export function findTrap(found: Explored, { isWanted, isUsable, isFree }: TrapQuestion): number {
   const { expandedCount } = found;
   const leads = new Uint8Array(found.store.count).fill(1, expandedCount);
   const reader = new StepReader(found);
-  /** Whether a state of the batch is known to lead to a wanted step. Reports the other states that it may go to. */
+  /**
+   * Whether the state at position `at` of the batch is known to lead to a wanted step. If not,
+   * `onTarget` has been called with each of its successors.
+   */
   const isLeading = (at: number, onTarget?: (target: number) => void): boolean => {
     for (let step = at === 0 ? 0 : reader.ends[at - 1]!; step < reader.ends[at]!; step += 1) {
       const action = reader.actions[step]!;
@@ -42,7 +50,7 @@ export function findTrap(found: Explored, { isWanted, isUsable, isFree }: TrapQu
     }
   }
   for (let start = leads.indexOf(0); start >= 0; start = leads.indexOf(0, start)) {
-    // The map grows while it is visited.
+    // The map is also the queue: the loop visits the keys that are added during it.
     const parents = new Map([[start, -1]]);
     let end = -1;
     for (const state of parents.keys()) {
@@ -57,5 +65,5 @@ export function findTrap(found: Explored, { isWanted, isUsable, isFree }: TrapQu
   return -1;
 }
 
-/** What a `StepReader` reads at once. */
+/** The number of states that a `StepReader` reads at once. */
 const statesPerPart = 512;

@@ -7,7 +7,7 @@ import type { TransitionGraph } from './stored-graph.ts';
 /** For each state of a graph, the propositions that are true, as bits. */
 export type Labels = Int32Array | Uint8Array;
 
-/** The search for a fair behavior that an automaton accepts. */
+/** The input of a search for a fair behavior that an automaton accepts. */
 export interface LassoQuestion {
   readonly graph: TransitionGraph;
   /** The part of the graph in which fair cycles can lie. */
@@ -15,15 +15,21 @@ export interface LassoQuestion {
   readonly automaton: Buchi;
   readonly labels: Labels;
   readonly fair: FairClasses;
-  /** The classes that every cycle takes, enabled or not. None by default. */
+  /**
+   * The fairness classes that every cycle must take, whether or not they are enabled. None by
+   * default.
+   */
   readonly required?: readonly number[];
-  /** The classes that a behavior takes without a transition whenever it is in a state. None by default. */
+  /**
+   * The fairness classes that count as taken whenever a behavior is in this state, without any
+   * transition. None by default.
+   */
   readonly servedIn?: (state: number) => readonly number[];
-  /** The numbers of the actions that no cycle takes. None by default. */
+  /** The numbers of the actions that a cycle must not take. None by default. */
   readonly excluded?: Pick<ReadonlySet<number>, 'has'>;
 }
 
-/** After so many pairs, a search can pause. */
+/** The search of the product can pause after this many nodes. */
 export const pairsPerPart = 16_384;
 const int32Max = 2 ** 31 - 1;
 
@@ -36,16 +42,19 @@ const int32Max = 2 ** 31 - 1;
  */
 export class Product {
   readonly question: LassoQuestion;
-  /** The number of possible pairs. Some may be unreachable. */
+  /** The number of nodes in the product graph. Some may be unreachable. */
   readonly size: number;
   readonly #width: number;
   readonly #moves: AutomatonMoves;
-  /** The reached pairs, in order. */
+  /** The product nodes that have been reached, in breadth-first order. */
   #order = new Int32Array(0);
-  /** For each pair, 0 if it hasn't been reached, 1 for an initial pair, or its parent plus 2. */
+  /**
+   * For each product node: 0 if it hasn't been reached, 1 if it is initial, or else its parent plus
+   * 2.
+   */
   #parents = new Int32Array(0);
   #reachedCount = 0;
-  /** The number of pairs whose successors have been reached. */
+  /** The number of product nodes that have been expanded. */
   #extendedCount = 0;
 
   constructor(question: LassoQuestion) {
@@ -56,17 +65,20 @@ export class Product {
     this.#moves = new AutomatonMoves(automaton);
   }
 
-  /** The memory for pairs and graph. Infinity if the pairs can't be numbered with 31 bits. */
+  /**
+   * The memory for the product and the state graph. Infinity if the product's nodes can't be
+   * numbered with 31 bits.
+   */
   get bytes(): number {
     return this.size > int32Max - 2 ? Infinity : 8 * this.size + this.question.graph.bytes;
   }
 
-  /** The graph state of a pair. */
+  /** The state of the graph in a product node. */
   stateOf(pair: number): number {
     return (pair / this.#width) | 0;
   }
 
-  /** The automaton state of a pair. */
+  /** The state of the automaton in a product node. */
   placeOf(pair: number): number {
     return pair % this.#width;
   }
@@ -82,20 +94,26 @@ export class Product {
     return graph.actions.subarray(graph.offsets[state], graph.ends[state]);
   }
 
-  /** The possible next states of the automaton, for any transition. */
+  /**
+   * The possible next states of the automaton from a product node. They are the same for all
+   * transitions of the graph.
+   */
   movesOf(pair: number): readonly number[] {
     return this.#moves.after(this.question.labels[this.stateOf(pair)]!)[this.placeOf(pair)]!;
   }
 
-  /** The pair after a transition of the graph and a move of the automaton. */
+  /**
+   * The product node after the graph takes the transition `edge` and the automaton goes to the
+   * state `move`.
+   */
   pairAt(edge: number, move: number): number {
     return this.question.graph.targets[edge]! * this.#width + move;
   }
 
   /**
-   * Finds the first pair, in breadth-first order, that satisfies a condition.
+   * Finds the first product node, in breadth-first order, that satisfies a condition.
    *
-   * @returns That pair, or -1.
+   * @returns That node, or -1.
    */
   *reach(isEnough: (pair: number) => boolean): Pausable<number, Bytes> {
     if (this.#reachedCount === 0) {
@@ -111,7 +129,7 @@ export class Product {
     return -1;
   }
 
-  /** The pairs on a shortest path to a reached pair. */
+  /** The nodes on a shortest path to a product node that has been reached. */
   pathTo(pair: number): readonly number[] {
     const path: number[] = [];
     for (let at = pair; at >= 0; at = this.#parents[at]! - 2) path.push(at);
@@ -165,7 +183,10 @@ export class Product {
   }
 }
 
-/** The moves of an automaton, by the propositions that are true. Few combinations occur, even with many states. */
+/**
+ * Caches the transitions of an automaton for each set of true propositions. Few such sets occur,
+ * even with many states.
+ */
 export class AutomatonMoves {
   readonly #edges: Buchi['edges'];
   readonly #moves: (readonly (readonly number[])[])[] = [];

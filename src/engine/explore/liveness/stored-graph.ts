@@ -9,7 +9,10 @@ export interface TransitionGraph {
   /** The number of expanded states. The transitions of the others are unknown. */
   readonly expandedCount: number;
   readonly initialCount: number;
-  /** For each open state, the index of its first transition, and the index after its last one. */
+  /**
+   * For each state on which `open` was called, the index of its first transition, and the index
+   * after its last one.
+   */
   readonly offsets: Int32Array;
   readonly ends: Int32Array;
   /** The target of each transition, or -1 for a state outside the constraint. */
@@ -25,8 +28,8 @@ export interface TransitionGraph {
 const groupSize = 256;
 
 /**
- * The graph of a finished search. It expands states again when their transitions are needed, including those that
- * change nothing. Most questions need few.
+ * The graph of a finished search. It expands states again when their transitions are needed,
+ * including stuttering steps. Most liveness checks need the transitions of few states.
  *
  * Cost: 8 bytes per state, and 8 bytes per transition of the states that were needed.
  */
@@ -35,7 +38,10 @@ export class StoredGraph implements TransitionGraph {
   readonly expandedCount: number;
   readonly initialCount: number;
   readonly offsets: Int32Array;
-  /** 0 for states that aren't open: the first transition has index 1. */
+  /**
+   * For each state, the index after its last transition. 0 until the state is expanded, because
+   * transitions are numbered from 1.
+   */
   readonly ends: Int32Array;
   targets = new Int32Array(16);
   actions = new Int32Array(16);
@@ -52,7 +58,7 @@ export class StoredGraph implements TransitionGraph {
     this.initialCount = initialCount;
   }
 
-  /** The present memory, and what the arrays need when they grow next. */
+  /** The current memory, including the next growth of the arrays. */
   get bytes(): number {
     return 8 * this.stateCount + 2.5 * (this.targets.byteLength + this.actions.byteLength);
   }
@@ -97,15 +103,18 @@ export class StoredGraph implements TransitionGraph {
 
 const batchStates = 512;
 
-/** Expands a batch of states again, and looks up the steps that may be undone. */
+/**
+ * Expands a batch of stored states again, and looks up the targets of the steps that may be on a
+ * cycle.
+ */
 export class StepReader {
   /** The number of states in the batch. */
   count = 0;
-  /** Their indices. */
+  /** The indices of the states in the batch. */
   readonly members: Int32Array;
-  /** For each of them, the end of its steps in `targets` and `actions`. */
+  /** For each state in the batch, the end of its steps in `targets` and `actions`. */
   readonly ends: Int32Array;
-  /** For each of them, the number of actions that change nothing. */
+  /** For each state in the batch, the number of its stuttering steps. */
   readonly #stutterCounts: Int32Array;
   readonly #found: Explored;
   readonly #recurrence: Recurrence | undefined;
@@ -134,7 +143,10 @@ export class StepReader {
     return this.#sink.indices;
   }
 
-  /** Reads a batch of the wanted states from an index on. Returns the index after the last one. */
+  /**
+   * Expands the next batch of states that pass `isWanted`, from `first` on. Returns the index at
+   * which to continue.
+   */
   read(
     first: number,
     isWanted: (state: number) => boolean,
@@ -158,7 +170,10 @@ export class StepReader {
     return state;
   }
 
-  /** Lets the kernel expand members. Returns the first one for which it lacks room or an entry of a table. */
+  /**
+   * Lets the kernel expand the batch from position `first` on. Returns the position of the first
+   * state for which the buffer has no room or a table entry is missing.
+   */
   #expandFrom(first: number): number {
     const {
       system: { memory },
@@ -196,7 +211,7 @@ export class StepReader {
     this.#stutterCounts[at] = sink.generated - (sink.count - count);
   }
 
-  /** The actions of a member that change nothing. */
+  /** The actions of the stuttering steps of the state at position `at` of the batch. */
   stuttersOf(at: number): readonly number[] {
     if (this.#stutterCounts[at] === 0) return noActions;
     const { system, store } = this.#found;
@@ -205,7 +220,7 @@ export class StepReader {
     return system.stutterNumbers!(this.#slots);
   }
 
-  /** Whether a fair behavior can stay in a state that was read. */
+  /** Whether a fair behavior can stay forever in the state at position `at` of the batch. */
   canStay(at: number, judge: FairnessJudge): boolean {
     const { actions, targets } = this;
     const member = this.members[at]!;
@@ -213,7 +228,7 @@ export class StepReader {
     const end = this.ends[at]!;
     let step = first;
     while (step < end && targets[step] !== member) step += 1;
-    // Most states have no step that stays there.
+    // Most states have no self-loop. A behavior can then only stay if no fair action is enabled.
     if (step === end && this.#stutterCounts[at] === 0) {
       step = first;
       while (step < end && !judge.isFair(actions[step]!)) step += 1;
@@ -247,7 +262,7 @@ export function listedGraph(
   };
 }
 
-/** A copy of an array with room for half as many entries more, and at least 16. */
+/** A copy of an array that is 50% longer, plus 16 entries. */
 export function grown(array: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(Math.ceil(array.length * 1.5) + 16);
   larger.set(array);

@@ -21,7 +21,10 @@ export function* strongComponents({ offsets, targets }: Edges): Pausable<Int32Ar
   const count = offsets.length - 1;
   yield 20 * count;
   const components = new Int32Array(count).fill(-1);
-  /** For each node, the number of its visit, or 0, and the smallest visit of an open node that it reaches. */
+  /**
+   * For each node, its depth-first number (0 if unvisited), and its lowlink: the smallest such
+   * number that it reaches on Tarjan's stack.
+   */
   const visits = new Int32Array(count);
   const lows = new Int32Array(count);
   const next = offsets.slice();
@@ -43,7 +46,7 @@ export function* strongComponents({ offsets, targets }: Edges): Pausable<Int32Ar
       for (; edge < end; edge += 1) {
         const target = targets[edge]!;
         if (target < 0 || components[target] !== -1) continue;
-        // After the visit of the target, this edge is read again.
+        // Visit the target first. This edge is read again afterwards.
         if (visits[target] === 0) break;
         if (lows[target]! < lows[node]!) lows[node] = lows[target]!;
       }
