@@ -21,7 +21,10 @@ export interface TrapFinding {
   readonly suspect?: Trace;
 }
 
-/** The states of a complete search, and which of them have the goal. */
+/**
+ * A complete search, an `alwaysReachable` property, and for each state whether the property's goal
+ * holds in it.
+ */
 export interface GoalQuestion {
   readonly system: System;
   readonly search: BreadthFirst;
@@ -31,14 +34,15 @@ export interface GoalQuestion {
 }
 
 /**
- * Decides `AG EF goal` by marking the states that lead to the goal, backward. In a bounded search, a correct protocol also
- * has states without a mark: it has used its last term, for example. So these are followed beyond the bounds.
+ * Decides `AG EF goal` by marking the states that lead to the goal, backward. In a bounded search,
+ * even a correct protocol has unmarked states, for example those in which it has used its last
+ * allowed term. So the search continues from these states, beyond the bounds.
  *
- * Cost: one expansion of each state that lacks the goal, and 5 bytes per state. With bounds, also a {@link GoalSearch} from
- * the unmarked states at the border.
+ * Cost: one expansion of each state that lacks the goal, and 5 bytes per state. With bounds, also a
+ * {@link GoalSearch} from the unmarked states at the border.
  *
- * Source: Clarke, Emerson & Sistla, "Automatic verification of finite-state concurrent systems using temporal logic
- * specifications", TOPLAS 8(2), 1986, §3.
+ * Source: Clarke, Emerson & Sistla, "Automatic verification of finite-state concurrent systems
+ * using temporal logic specifications", TOPLAS 8(2), 1986, §3.
  */
 export function* findGoalTrap(question: GoalQuestion): Pausable<TrapFinding, Bytes> {
   const { search, labels } = question;
@@ -49,7 +53,7 @@ export function* findGoalTrap(question: GoalQuestion): Pausable<TrapFinding, Byt
   return yield* besides(leads.byteLength, findBeyondBounds(question, leads));
 }
 
-/** The search for the goal of a property in a system. */
+/** Creates a {@link GoalSearch} for the goal of an `alwaysReachable` property. */
 export function goalSearchOf(system: System, name: string, { holds }: AlwaysReachable): GoalSearch {
   const isGoal = compileStatePredicate(system, name, holds);
   return new GoalSearch(system, (slots) => isGoal(packedState(system, slots), 0));
@@ -64,7 +68,8 @@ function* findBeyondBounds(
   leads: Uint8Array,
 ): Pausable<TrapFinding, Bytes> {
   const beyond = new BeyondBounds(question, leads);
-  // Most steps lead to later states, so going backward needs few searches. Once one fails, the nearest trap is wanted.
+  // Most steps lead to later states, so going backward needs few searches. Once a search fails, go
+  // forward to find the trap with the shortest path.
   let last = leads.length - 1;
   while (last >= 0 && beyond.expanded < expansionsMax) {
     if ((yield* beyond.outcomeOf(last)) !== 'reached') break;
@@ -75,7 +80,7 @@ function* findBeyondBounds(
     const outcome = beyond.expanded > end ? 'too many' : yield* beyond.outcomeOf(state);
     if (outcome === 'reached') continue;
     if (outcome === 'never') return { trace: traceTo(question, state) };
-    // A later state may still be a certain trap.
+    // This state is undecided, but a later state may still be provably unable to reach the goal.
     const trap = yield* beyond.firstTrapInBounds();
     if (trap >= 0) return { trace: traceTo(question, trap) };
     const why = whyUndecided[outcome];
@@ -84,14 +89,17 @@ function* findBeyondBounds(
   return {};
 }
 
-/** Why a state may or may not be a trap, by the outcome of the search from it. */
+/**
+ * Why an `alwaysReachable` property is undecided, for each inconclusive outcome of a search for its
+ * goal.
+ */
 export const whyUndecided = {
   'too many': 'too many states can reach the goal only by leaving the bounds',
   failed: 'the spec throws an error beyond the bounds',
   'not found': `one state cannot reach the goal within the bounds, and a search of ${goalStatesMax} states beyond the bounds did not find the goal either`,
 };
 
-/** Follows stored states beyond the bounds. */
+/** Searches for a goal from stored states, ignoring the bounds of the original search. */
 class BeyondBounds {
   readonly #question: GoalQuestion;
   readonly #leads: Uint8Array;
@@ -128,7 +136,7 @@ class BeyondBounds {
     return outcome;
   }
 
-  /** The first state from which neither the goal nor the border can be reached, or -1. */
+  /** The first state that can reach neither the goal nor a state outside the bounds, or -1. */
   *firstTrapInBounds(): Pausable<number, Bytes> {
     const { explored } = this.#question.search;
     const isOpen = (state: number) =>

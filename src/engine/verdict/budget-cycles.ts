@@ -1,6 +1,7 @@
 /**
- * Lets a search for cycles ignore the counters of budgets. These counters are no part of the protocol, so a run that
- * returns to the same state apart from them can repeat forever, although it exceeds every budget.
+ * Lets a search for cycles ignore the counters of budgets. These counters aren't part of the
+ * protocol. So a run that returns to the same state, apart from the counters, can repeat forever,
+ * although it exceeds every budget.
  */
 import type { Explored } from '../explore/explored.ts';
 import type { Bytes, Pausable } from '../explore/pausable.ts';

@@ -3,11 +3,12 @@ import { sourceText } from '../functions/function-source.ts';
 import { OutdatedSearch, type SavedSearch, type SearchSnapshot } from '../explore/saved-search.ts';
 import type { Model } from '../../protocol/model.ts';
 
-/** Where a check saves its progress, so that a later one can continue. */
+/** Where a check saves its progress, so that a later check can continue from there. */
 export interface Checkpoint {
   /**
-   * The code behind the model, or its hash. A search can't be continued with other code, because it can't repeat what
-   * the old code answered. Default: only the functions in the declaration are compared.
+   * The source code of the model, or its hash. A search can't be resumed after the code has
+   * changed, because the saved results came from the old code. By default, only the functions in
+   * the declaration are compared.
    */
   readonly code?: string | undefined;
   /** The check to continue. Undefined to start from the beginning. */
@@ -19,9 +20,9 @@ export interface Checkpoint {
    * checker has saved it. The check then starts from the beginning. Without this function, it is an error.
    */
   readonly startAgain?: (reason: OutdatedSearch) => void;
-  /** Saves the check. It is also called at the end, if something is undecided or a limit was reached. */
+  /** Saves the check. Also called at the end, if a property is undecided or a limit was reached. */
   readonly save: (check: CheckSnapshot) => void;
-  /** Called when everything is decided. */
+  /** Deletes the saved check. Called when all properties are decided. */
   readonly remove: () => void;
 }
 
@@ -32,19 +33,26 @@ export interface CheckSnapshot {
   readonly search: SearchSnapshot;
 }
 
-/** A check to continue. */
+/** A saved check, as it is read back to be resumed. */
 export interface SavedCheck {
-  /** Whether another version saved it. Then functions can have another text although the spec is the same. */
+  /**
+   * Whether another version of Faultline saved the check. The source text of functions can then
+   * differ although the spec is the same.
+   */
   readonly isOfOtherVersion?: boolean;
   readonly model: ModelParts;
   readonly search: SavedSearch;
 }
 
-/** The text of every part of a model that affects the result, by its name for users. */
+/**
+ * The text of every part of a model that affects the result, keyed by the name that error messages
+ * use for the part.
+ */
 export type ModelParts = Readonly<Record<string, string>>;
 
 /**
- * Describes a model, to recognize it later. Values that functions have captured aren't included.
+ * Describes a model, so that a resumed check can verify that it is unchanged. Values that functions
+ * have captured aren't included.
  *
  * @param code - See {@link Checkpoint}.
  */
@@ -71,7 +79,7 @@ export function modelParts(model: Model, code?: string): ModelParts {
     }),
     ['the constraint', protocol.constraint],
     ...(model.budgets ? [['the limit on work', model.budgets] as const] : []),
-    // Last, so that a more specific difference is reported.
+    // The code comes last, so that a more specific difference is reported first.
     ['the code of the spec, or of a file that it imports,', code],
   ];
   return Object.fromEntries(parts.map(([name, part]) => [name, textOf(part)]));
@@ -85,7 +93,10 @@ export function savedHorizon({ model }: SavedCheck): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** What a user chooses on the command line. It has the same text in all versions. */
+/**
+ * Matches the names of the model parts that a user chooses on the command line. Their text is the
+ * same in all versions of Faultline.
+ */
 const choice = /^the (?:protocol|mutation|parameter ".*")$/;
 
 /**
@@ -100,7 +111,7 @@ export function requireSameModel(
   const names = new Set([...Object.keys(saved), ...Object.keys(present)]);
   const changed = [...names].find((name) => saved[name] !== present[name]);
   if (changed === undefined) {
-    // A saved search has processes and properties by number.
+    // The order matters, too, because a saved search refers to processes and properties by index.
     const order = Object.keys(saved);
     const moved = Object.keys(present).find((name, index) => name !== order[index]);
     if (moved !== undefined) throw anotherSearch(`${moved} has another place in the declaration`);
@@ -149,7 +160,7 @@ function textOf(value: unknown): string {
   );
 }
 
-/** A checkpoint that is overwritten instead of continued. @internal */
+/** Wraps a checkpoint so that its saved check is overwritten instead of resumed. @internal */
 export function withoutSaved(checkpoint: Checkpoint): Checkpoint {
   return {
     code: checkpoint.code,

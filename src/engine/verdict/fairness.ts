@@ -32,10 +32,11 @@ export interface ProcessFairness {
 }
 
 /**
- * Splits the fairness assumptions of a property by process, and adds that of a partition that must heal.
+ * Splits the fairness assumptions of a property by process, and adds an assumption for healing if
+ * partitions must heal.
  *
- * @throws FaultlineError `FL303` for a process that the model doesn't have, or a message or event that no
- * chart receives.
+ * @throws FaultlineError `FL303` for a process that the model doesn't have, or a message or event
+ * that no chart receives.
  */
 export function fairnessByProcess(
   model: Model,
@@ -44,7 +45,8 @@ export function fairnessByProcess(
   const ids = model.processes.map(({ id }) => id);
   const repairs = model.faults.partition?.mustHeal === true ? (['heal'] as const) : [];
   return withFairRepairs(fairness, repairs).flatMap(({ kind, of }): readonly ProcessFairness[] => {
-    // Where time goes on, no clock allows endless pauses or crashes at one instant.
+    // Ticks are strongly fair, because a real clock doesn't allow endless pauses or crashes within
+    // one instant.
     if (of.kind === 'tick') return model.time.timeouts === 'timed' ? [{ kind: 'strong', of }] : [];
     if (of.kind === 'heal') return model.faults.partition === undefined ? [] : [{ kind, of }];
     const { process } = of;
@@ -55,7 +57,7 @@ export function fairnessByProcess(
     }
     if (of.kind === 'stimulus') {
       requireReceived(model, 'event', of.event);
-      // The stimuli of a function are known only after a search: see `requireFoundFields`.
+      // The events of a `stimuli` function are known only after a search: see `requireFoundFields`.
       if (model.processes.every(({ chooseStimuli }) => chooseStimuli === undefined)) {
         requireFields(
           model.processes.flatMap(({ stimuli }) => stimuli),
@@ -109,9 +111,10 @@ function requireReceived(model: Model, what: 'message' | 'event', type: string |
 }
 
 /**
- * Checks the fields that `each` names against the stimuli that a complete search has found.
+ * Checks the fields that a fairness assumption lists in `each` against the stimuli that a complete
+ * search has found.
  *
- * @throws FaultlineError `FL303` for a field that none has.
+ * @throws FaultlineError `FL303` for a field that no stimulus has.
  */
 export function requireFoundFields(
   { stateSlots }: System,
@@ -155,7 +158,10 @@ function mayAct(model: Model, { kind }: ActionClass, id: string): boolean {
 
 type ActionRole = ReturnType<System['roleOf']>;
 
-/** Whether an assumption applies to an action. A failure is fair only as a stimulus that it names. */
+/**
+ * Whether a fairness assumption applies to an action. It only applies to one of a role's `failures`
+ * if that is a stimulus and the assumption names its event.
+ */
 function isAssumedFair(action: Action, role: ActionRole, one: ProcessFairness): boolean {
   if (!isOfClass(action, one)) return false;
   return (
@@ -166,8 +172,8 @@ function isAssumedFair(action: Action, role: ActionRole, one: ProcessFairness): 
 }
 
 /**
- * The fair classes of an action, each with the data that tells it from similar ones. Two assumptions about the same message
- * share one key.
+ * The fairness classes of an action, each with the data that distinguishes it from similar classes.
+ * Two assumptions about the same message give the same key.
  *
  * @param timer - The id of the timer that fires, if one does.
  */
@@ -225,7 +231,10 @@ function isOfClass(action: Action, { of }: ProcessFairness): boolean {
   }
 }
 
-/** Whether an assumption covers a name: the one that it gives, or any if it gives none. */
+/**
+ * Whether a name matches the one in a fairness assumption. An assumption without a name matches
+ * all.
+ */
 function isMeant(given: string | undefined, name: string): boolean {
   return given === undefined || given === name;
 }
@@ -250,7 +259,9 @@ function classKey(action: Action, data: unknown, timer: string | undefined): str
   return JSON.stringify([kind, action.from, action.process, jsonKey(action.message)]);
 }
 
-/** Numbers the fair classes of a system's actions in the order in which they are asked for. */
+/**
+ * Numbers the fairness classes of a system's actions, in the order in which they are first needed.
+ */
 export class ActionClasses implements FairClasses {
   readonly isStrong: boolean[] = [];
   readonly #system: ActionNumbers;
@@ -278,7 +289,7 @@ export class ActionClasses implements FairClasses {
     ]);
   }
 
-  /** The classes that the action with a number has if its content is that of `action`. */
+  /** The fairness classes of the action `id`, computed as if its content were that of `action`. */
   ofVariant(id: number, action: Action): readonly number[] {
     const system = this.#system;
     const classes = fairClassesOf(
@@ -326,7 +337,8 @@ function classText(of: ProcessFairness['of']): string {
 }
 
 /**
- * Describes an action in the same way: `deliveries of vote(ballot=1) from participant1 to coordinator`.
+ * Describes one action in the style of {@link classText}: `deliveries of vote(ballot=1) from
+ * participant1 to coordinator`.
  */
 export function fairActionText(action: Action): string {
   switch (action.kind) {
@@ -349,20 +361,20 @@ export function fairActionText(action: Action): string {
 
 /** The verdict on a cycle: it is fair, or it postpones actions forever. */
 export type FairnessJudgement =
-  /** The classes of actions that are postponed. */
+  /** The cycle is unfair. `to` describes the classes of actions that it postpones. */
   | { readonly kind: 'unfair'; readonly to: readonly string[] }
-  /** Why the cycle is fair, in short phrases. */
+  /** The cycle is fair, so it is a counterexample. `because` says why, in short phrases. */
   | { readonly kind: 'violated'; readonly because: readonly string[] };
 
 /** The cycle of a behavior, by the numbers of its actions. */
 export interface CycleActions {
   /** For each state, the enabled actions, including those that change nothing. */
   readonly enabled: readonly (readonly number[])[];
-  /** The actions that are taken. None if the behavior stays in its only state. */
+  /** The actions that the cycle takes. Empty if the behavior stays in a single state. */
   readonly taken: readonly number[];
-  /** The actions that would change one of its states. */
+  /** The enabled actions that would change one of the cycle's states. */
   readonly changing: readonly number[];
-  /** Whether time can pass in one of its states without a tick: see `idleTest`. */
+  /** Whether time can pass in one of the cycle's states without changing it: see `idleTest`. */
   readonly hasIdleState: boolean;
 }
 
@@ -415,7 +427,8 @@ interface Told {
 }
 
 /**
- * Gives one reason for a whole assumption if it applies to all its classes, and one for each class otherwise.
+ * Explains why a cycle satisfies or breaks one fairness assumption. Gives a single reason if it
+ * applies to all classes of the assumption, and otherwise one for each class.
  */
 function reasonsFor(
   system: ActionNumbers,
@@ -427,7 +440,8 @@ function reasonsFor(
     const steps = taken.map((id) => system.action(id));
     if (stopsTime(steps, hasIdleState)) return [whole('postponed')];
     const isTick = (id: number) => system.action(id).kind === 'tick';
-    // In an idle state, only a tick in which a clock drifts is enabled.
+    // In a state that time doesn't change, the only enabled ticks are those in which a clock
+    // drifts.
     const lacksTick = taken.length > 0 ? !taken.some(isTick) : enabled.flat().some(isTick);
     if (hasIdleState && lacksTick) return [whole('idle')];
   }
@@ -452,8 +466,9 @@ function reasonsFor(
 }
 
 /**
- * The actions that are always enabled and never taken, and could have been assumed to be fair. Among them are the choices of
- * a stimulus that would change something, although the cycle is fair because it takes another choice.
+ * The actions that a cycle always enables and never takes, and that have no fairness assumption.
+ * This includes a variant of a stimulus that would change the state, if the cycle is fair only
+ * because it takes another variant.
  */
 function notAssumed(
   system: ActionNumbers,

@@ -7,14 +7,19 @@ import { slotKey, successorsOf, type SystemStep } from '../system/steps.ts';
 /** A search for a goal gives up after it has expanded this many states. */
 export const goalStatesMax = 5000;
 
-/** A chain of deliveries may never end. */
+/**
+ * The maximum number of deliveries that the search follows in a row. A chain of deliveries may
+ * never end.
+ */
 const deliveriesMax = 100;
 
 /**
+ * The outcome of a search for a goal.
+ *
  * - `reached`: a path leads to the goal.
- * - `never`: all states that can follow were visited, and none has it.
- * - `not found`: none of {@link goalStatesMax} states has it.
- * - `failed`: the same, but a chart or the goal threw an error, which hides what follows.
+ * - `never`: all states that can follow were visited, and none satisfies the goal.
+ * - `not found`: none of the first {@link goalStatesMax} states satisfies it.
+ * - `failed`: the goal wasn't found, and a chart or the goal threw an error that may hide it.
  */
 export type GoalOutcome = 'reached' | 'never' | 'not found' | 'failed';
 
@@ -27,13 +32,15 @@ interface Visit {
 }
 
 /**
- * Searches forward from single states for a goal, without regard to the constraint or a maximum depth.
+ * Searches forward from single states for a goal, without regard to the constraint or a maximum
+ * depth.
  *
- * Most goals are a few rounds of messages away, which is too deep for a breadth-first search of all interleavings. So it
- * delivers messages until none is left, and every second time continues from such a quiet state.
+ * Most goals are a few rounds of messages away, which is too deep for a breadth-first search of all
+ * interleavings. So the search delivers messages until none is left. It then picks the next state
+ * from two queues in turn: all states, and those that follow a state without deliverable messages.
  */
 export class GoalSearch {
-  /** The number of states that all its searches have expanded. */
+  /** The number of states that all calls of {@link from} have expanded. */
   expanded = 0;
   readonly #system: System;
   readonly #isGoal: (slots: Int32Array) => boolean;
@@ -85,7 +92,10 @@ export class GoalSearch {
 /** The states of one search that wait to be expanded. */
 class Frontier {
   readonly #seen = new Map<string, Visit>();
-  /** All states, and those that follow a state in which no message can be delivered. */
+  /**
+   * Two queues: one of all states, and one of the successors of states in which no message can be
+   * delivered.
+   */
   readonly #queues = [0, 1].map(() => ({ visits: [] as Visit[], head: 0 }));
   #turn = 0;
 
@@ -93,7 +103,7 @@ class Frontier {
     this.#visitOf(start, undefined);
   }
 
-  /** The first state of each queue in turn. */
+  /** The next state to expand. It alternates between the two queues. */
   next(): Visit | undefined {
     this.#turn = 1 - this.#turn;
     for (const queue of [this.#queues[this.#turn]!, this.#queues[1 - this.#turn]!]) {
@@ -103,7 +113,10 @@ class Frontier {
     return undefined;
   }
 
-  /** Adds the successors of a state, and returns one that a delivery leads to, if it is still to be expanded. */
+  /**
+   * Adds the successors of a state. Returns an unexpanded successor that a delivery leads to, if
+   * there is one.
+   */
   expand(visit: Visit, steps: readonly SystemStep[]): Visit | undefined {
     visit.isExpanded = true;
     const successors = steps.map(({ slots }) => this.#visitOf(slots, visit));

@@ -41,26 +41,36 @@ import { packedState, stepsFrom, stepWith } from '../system/steps.ts';
 import { storedSlots, traceAlong, type Trace } from './trace.ts';
 import type { CutOff } from './verdict.ts';
 
-// Small enough that a slow property doesn't block other tasks.
+// The number of states between two pauses. It is small enough that a slow property doesn't block
+// other tasks.
 const statesPerPart = 1024;
 
 /** Why a liveness property is undecided if all fair behaviors leave the bounds while they could still violate it. */
 export const nothingInBounds = 'no behavior stays within the bounds';
 
-/** An unfinished search looks for cycles among this many states, and calls the functions of properties this often. */
+/**
+ * The limits on looking for cycles after an unfinished search: the number of states, and the number
+ * of calls of the properties' functions.
+ */
 const quick = { statesMax: 50_000, callsMax: 1500 };
 
 /** Checks liveness properties on the states that a complete search has found. */
 export class LivenessCheck {
   /** For each decided property, its counterexample, if there is one. */
   readonly decided = new Map<string, Trace | undefined>();
-  /** The properties for which the bounds have cut off waiting behaviors. */
+  /**
+   * The properties for which the bounds have cut off behaviors that were still waiting for their
+   * goal.
+   */
   readonly cutOff = new Map<string, CutOff>();
   /** Why a property that was checked is undecided. */
   readonly reasons = new Map<string, string>();
   /** The name of the property that is being checked. Undefined at the end. */
   current: string | undefined;
-  /** The state in which the property is being evaluated. If it throws, this was the state. */
+  /**
+   * The state in which the current property is being evaluated, so that an error can get a trace to
+   * it.
+   */
   currentState = 0;
   /** The current and the maximum memory use of the check, in bytes. */
   bytes = 0;
@@ -167,7 +177,7 @@ export class LivenessCheck {
     else this.reasons.set(name, why);
   }
 
-  /** Decides the properties that cycles could violate. */
+  /** Decides the properties that need a search for cycles. */
   *#decide(open: readonly OpenProperty[]): Pausable<void, Bytes> {
     const { store, cheapest } = this.#search;
     const explored = yield* this.#statesForCycles();
@@ -191,14 +201,20 @@ export class LivenessCheck {
     }
   }
 
-  /** If a budget has cut off a run, that run may be a cycle apart from the counters of budgets. */
+  /**
+   * The states in which to look for cycles. If a budget has cut off a run, states that differ only
+   * in their budget counters are merged, because that run may then be a cycle.
+   */
   *#statesForCycles(): Pausable<Explored, Bytes> {
     const { explored } = this.#search;
     const isCut = limitingBudgets(this.#system.stateSlots.model) !== undefined;
     return isCut ? yield* withoutBudgetCounters(this.#system, explored) : explored;
   }
 
-  /** Decides a property that no behavior within the bounds violates, and finds out what the bounds hide. */
+  /**
+   * Decides a property that no behavior within the bounds violates, and records whether the bounds
+   * cut off behaviors that wait for its goal.
+   */
   *#decideInBounds(name: string, question: Question, explored: Explored): Pausable<void, Bytes> {
     const isMeaningful = yield* this.#isMeaningful(question);
     const waits = yield* findCutOffWaits(explored, question);
@@ -210,7 +226,11 @@ export class LivenessCheck {
     else this.reasons.set(name, nothingInBounds);
   }
 
-  /** Decides a property that no behavior within a bound on runs violates. The climb has to follow the waits that are cut off. */
+  /**
+   * Decides a property that no behavior within a bound on the length of runs violates. It records
+   * paths to the waiting states that are cut off, so that the climb (a heuristic search for long
+   * runs) can continue from them.
+   */
   *#decideInRunBound(name: string, question: Question, explored: Explored): Pausable<void, Bytes> {
     const traps = yield* sampleTraps(explored, question);
     const suspects = traps?.map(({ states, actions }) => ({
@@ -247,7 +267,7 @@ export class LivenessCheck {
     return lassoInTime(this.#system, question, slotsOf, search);
   }
 
-  /** Prepares what the properties share. */
+  /** Builds the graphs and fairness classes that all open properties share. */
   *#structure(open: readonly OpenProperty[], found: Explored): Pausable<Structure, Bytes> {
     const system = this.#system;
     for (;;) {
@@ -260,17 +280,23 @@ export class LivenessCheck {
         return known;
       });
       const cycles = yield* cycleGraph(found, [...classes.values()], this.#cycleTest(open), {
-        // It reads all tables, which takes too long for a few states.
+        // Skip `recurrence` if only the first states are searched. It reads all tables, which would
+        // take too long.
         recurrence: found.stateCount === undefined ? system.recurrence() : undefined,
         mayStay: this.#idleWithDrift(),
       });
-      // Classes and cycles are only those of steps that had been computed.
+      // If the system has computed new steps meanwhile, the classes and cycles may be incomplete,
+      // so start again.
       if (system.computed !== computed) continue;
       return { graph: new StoredGraph(found), cycles, fairness };
     }
   }
 
-  /** Where times age, a clock can drift in a state in which time passes without a change. Fairness doesn't demand that. */
+  /**
+   * A test for states in which time can pass without a change. If timestamps age, such a state
+   * still enables a tick with drift, but a fair behavior needn't take it. Undefined without aging
+   * or drift.
+   */
   #idleWithDrift(): ((state: number) => boolean) | undefined {
     const { stateSlots } = this.#system;
     if (stateSlots.aging === undefined || stateSlots.model.faults.drift === undefined)
@@ -279,7 +305,10 @@ export class LivenessCheck {
     return (state) => isIdle(storedSlots(this.#search.store, state));
   }
 
-  /** Tests whether a cycle through a state could violate a property. Within a constraint or a depth, any cycle counts. */
+  /**
+   * Returns a test for whether a cycle through a state could violate an open property. In a search
+   * with a constraint or a maximum depth, every state passes.
+   */
   #cycleTest(open: readonly OpenProperty[]): (state: number) => boolean {
     if (this.#search.isBounded && this.#search.cheapest?.isCut !== true) return () => true;
     const tests = open.map(({ property, labels }) => {
@@ -289,7 +318,10 @@ export class LivenessCheck {
     return (state) => tests.some((test) => test(state));
   }
 
-  /** Evaluates the propositions of a property in each state. Most properties have few. */
+  /**
+   * Evaluates the propositions of a property in each state. Most properties have at most eight,
+   * which fit into one byte per state.
+   */
   *#labels({ read, violations }: CompiledLiveness): Pausable<Labels, Bytes> {
     const { store } = this.#search;
     const bits = violations.edges.flat().map(({ requires, forbids }) => requires | forbids);
@@ -301,7 +333,8 @@ export class LivenessCheck {
       for (let state = first; state < end; state += 1) {
         this.currentState = state;
         labels[state] = read(store.segmentOf(state), store.offsetOf(state));
-        // A property can be slow, but most states only need a look into its tables.
+        // Check for a pause every 32 states. A property can be slow, although its result is cached
+        // for most states.
         if (state % 32 === 0 && this.#isPauseDue?.() === true) yield labels.byteLength;
       }
       yield labels.byteLength;
@@ -327,10 +360,10 @@ export class LivenessCheck {
 }
 
 /**
- * The trace of a lasso, or of a path that violates a property however it continues. It is judged again, independently of the
- * search that found it.
+ * Builds the trace of a lasso, or of a path that violates a property however it continues. The
+ * violation is verified again, independently of the search that found it.
  *
- * @throws FaultlineError `FL901` if it is no counterexample.
+ * @throws FaultlineError `FL901` if the path isn't a counterexample.
  */
 export function counterexampleAlong(
   system: System,
@@ -353,21 +386,27 @@ export function counterexampleAlong(
   );
 }
 
-/** The search for a behavior of a system. */
+/** The input of a search for a lasso, with the fairness classes of the system's actions. */
 interface Question extends LassoQuestion {
   readonly fair: ActionClasses;
 }
 
-/** A property that isn't decided by the states alone. */
+/**
+ * A liveness property that needs a search of the transitions, because the labels of the states
+ * don't decide it.
+ */
 interface OpenProperty {
   readonly name: string;
   readonly property: CompiledLiveness;
   readonly labels: Labels;
-  /** Whether no order of the states violates it. Only a bounded search leaves such a property open. */
+  /**
+   * Whether no sequence of the found states can violate the property. Only a bounded search still
+   * has to examine such a property.
+   */
   readonly isKept: boolean;
 }
 
-/** The transitions, for all properties, and the fair classes of each property. */
+/** The graphs that all liveness properties share, and the fairness classes of each property. */
 interface Structure {
   readonly graph: StoredGraph;
   readonly cycles: CycleGraph;
@@ -380,7 +419,7 @@ export interface CompiledLiveness {
   readonly violations: Buchi;
   /** The propositions that are true in a state, as bits. */
   readonly read: (words: Int32Array, offset: number) => number;
-  /** The author's functions behind the propositions, in their order. */
+  /** The user's functions that define the propositions, in the order of their bits. */
   readonly predicates: readonly StatePredicate<View>[];
   readonly fairness: readonly ProcessFairness[];
   /** Present for `alwaysReachable`, which no single behavior violates. Its goal is the only proposition. */
@@ -393,7 +432,7 @@ export interface CompiledLiveness {
 export interface SlotLasso {
   /** The states from an initial state on. The last one equals the first state of the cycle. */
   readonly path: readonly Int32Array[];
-  /** The actions between them. */
+  /** The actions between the states of `path`. */
   readonly actions: readonly Action[];
   /**
    * The index in `path` at which the cycle starts. If it is the last one, the behavior stays there.

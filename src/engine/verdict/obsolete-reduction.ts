@@ -13,7 +13,9 @@ import type { System } from '../system/system.ts';
 import { safetyOf } from './property-kinds.ts';
 import { wrongDeclaration } from './wrong-obsolete.ts';
 
-/** What became of obsolete messages. */
+/**
+ * Whether a search dropped or kept obsolete messages, which can no longer affect their receiver.
+ */
 export type ObsoleteUse =
   | {
       /** The search dropped the messages, and verified that they are obsolete. */
@@ -26,21 +28,27 @@ export type ObsoleteUse =
   | {
       /** The search kept the messages in flight, because dropping them could change the result. */
       readonly kind: 'kept';
-      /** The reason. */
+      /** Why the messages were kept. */
       readonly because: string;
     };
 
-/** A search with a wrong inference goes on until it has this many times the states of the largest one before, to learn more. */
+/**
+ * After wrongly inferring that a message is obsolete, a search continues in order to learn more. It
+ * stops at this many times the states of the largest earlier search.
+ */
 const roundGrowth = 2;
 
 /**
- * Decides whether the searches of a check drop obsolete messages.
+ * Decides whether the searches of a check drop obsolete messages, which can no longer affect their
+ * receiver.
  *
- * Dropping them leaves out only steps that deliver, lose or duplicate one, and that change nothing else. So it changes no
- * verdict, unless a property or the model can notice these steps. Some models are known to notice them. For others it turns
- * out during the search, which is then repeated with all messages.
+ * Dropping them only leaves out steps that deliver, lose or duplicate such a message and change
+ * nothing else. So no verdict changes, unless a property or the model can notice these steps. For
+ * some models, that is known in advance. For others it shows during the search, which is then
+ * repeated with all messages.
  *
- * An inference that turns out to be wrong is no error: the search is repeated with what it has learned, until one is right.
+ * If obsolete messages are inferred, a wrong inference isn't an error. The search is repeated with
+ * what it has learned, until the inference is right.
  */
 export class ObsoleteReduction {
   readonly #model: Model;
@@ -52,7 +60,8 @@ export class ObsoleteReduction {
 
   /**
    * @param keptBecause - Why the caller needs all messages, if it does.
-   * @param inference - Takes the place of the declarations.
+   * @param inference - If given, obsolete messages are inferred, and the roles' `obsolete`
+   * functions are ignored.
    */
   constructor(model: Model, keptBecause?: string, inference?: Inference) {
     this.#model = model;
@@ -66,19 +75,20 @@ export class ObsoleteReduction {
     return (this.#isDeclared || this.isInferred) && this.#keptBecause === undefined;
   }
 
-  /** Whether they are inferred instead of declared. */
+  /** Whether obsolete messages are inferred instead of declared by the roles. */
   get isInferred(): boolean {
     return this.#inference !== undefined;
   }
 
-  /** How a new system drops them. */
+  /** The argument `dropsObsolete` for a new `System`. */
   get dropping(): boolean | Inference {
     return this.isOn && (this.#inference ?? true);
   }
 
   /**
-   * Invariants that a search has to check after its properties: each step invariant must allow a step that changes
-   * nothing that it sees, because such steps are left out.
+   * Extra invariants that a search must check for the reduction to be sound. Dropping messages
+   * leaves out steps that a step invariant would see as stuttering, so each step invariant must
+   * hold for a stuttering step.
    */
   get conditions(): readonly (readonly [name: string, condition: SafetyProperty])[] {
     if (!this.isOn) return [];
@@ -96,14 +106,14 @@ export class ObsoleteReduction {
     });
   }
 
-  /** Lets the next search keep all messages. */
+  /** Makes all later searches keep obsolete messages in flight. */
   keep(because: string): void {
     this.#keptBecause ??= because;
   }
 
   /**
-   * Why a search can't be trusted so far: the reason to keep all messages, or the error in a declaration. Undefined if
-   * it can.
+   * Why the results of a search that drops messages can't be trusted: a reason to keep all
+   * messages, or the error in a role's `obsolete` function. Undefined if they can be trusted.
    */
   objection(system: System, findings: readonly Finding[]): string | FaultlineError | undefined {
     const { obsolete } = system.stateSlots;
@@ -115,7 +125,7 @@ export class ObsoleteReduction {
       return `${readerText(read.reader).replace('The', 'the')} reads all messages in flight`;
     }
     if (obsolete.wrong !== undefined) {
-      // The declaration is about the charts as they were written.
+      // A role's `obsolete` function describes the unmutated charts, so this isn't an error.
       if (mutation !== undefined) return `they have an effect in the mutation "${mutation}"`;
       return wrongDeclaration(system, obsolete.wrong);
     }
@@ -123,8 +133,9 @@ export class ObsoleteReduction {
   }
 
   /**
-   * Whether to begin a new search with what the inference has learned. The path to a violation is a behavior of the
-   * protocol in any case, but a deadlock or a cycle may only be due to a message that is missing.
+   * Whether to restart the search with what has been learned about obsolete messages. A path to a
+   * violation is a real behavior in any case, but a deadlock or a cycle may only exist because a
+   * message was wrongly dropped.
    */
   needsNewRound(system: System, { store, ending, findings }: BreadthFirst): boolean {
     if (this.#inference === undefined) return false;
@@ -151,7 +162,10 @@ export class ObsoleteReduction {
     return `the step invariant "${name}" rejects a step that only concerns such a message`;
   }
 
-  /** What the search of a system did. Undefined if it kept all messages, and no role declares obsolete ones. */
+  /**
+   * What a search did with obsolete messages. Undefined if it kept all messages and no role
+   * declares obsolete ones.
+   */
   useIn({ stateSlots: { obsolete } }: System): ObsoleteUse | undefined {
     if (obsolete !== undefined) {
       const messages = obsolete.dropped.size;
@@ -161,7 +175,7 @@ export class ObsoleteReduction {
   }
 }
 
-/** Whether a fault of an obsolete message would be counted. */
+/** Whether losing or duplicating an obsolete message would change a fault count. */
 function countsMessageFaults(model: Model): boolean {
   return faultKindsOn('message').some(
     (kind) =>
@@ -178,7 +192,8 @@ export function needsAllMessages(model: Model): string | undefined {
   if (time.delayMax !== undefined) return 'with "delayMax" time waits for them';
   if (model.clocks?.ages !== undefined) return 'the times in them age';
   if (time.timeouts === 'accurate') return '"accurate" timeouts wait for them';
-  // If a fault can end a deadlock, it matters whether the budget is left for it.
+  // If a process fault can end a deadlock, it matters whether faults of obsolete messages have used
+  // up the total budget.
   const canRescue = faultKindsOn('process').some(
     (kind) => faultKinds[kind].mayEndDeadlock && limitOf(budgetOf(model, kind)) > 0,
   );
@@ -209,7 +224,10 @@ interface DroppedAndRead {
   readonly type: string;
   /** The role of the receiver. */
   readonly role: string;
-  /** Whether the reader asks for this type, and not for all messages. */
+  /**
+   * Whether the property or constraint reads messages of this type specifically, rather than all
+   * messages.
+   */
   readonly isByType: boolean;
 }
 
@@ -229,7 +247,10 @@ function droppedAndRead({ stateSlots }: System): DroppedAndRead | undefined {
   return undefined;
 }
 
-/** The error for a property or a constraint that has read messages of a type of which some were dropped. */
+/**
+ * The error for a property or a constraint that has read messages of a type that the search drops.
+ * Undefined if none has.
+ */
 function readsDropped(system: System): FaultlineError | undefined {
   const found = droppedAndRead(system);
   if (found === undefined) return undefined;
@@ -247,7 +268,10 @@ function readerText(name: string): string {
   return name === 'constraint' ? 'The constraint' : `The property "${name}"`;
 }
 
-/** The reason to keep all messages if a property or a constraint could see that one was lost or duplicated. */
+/**
+ * A reason to keep all messages if a property or a constraint reads the fault counts, which would
+ * show that an obsolete message was lost or duplicated.
+ */
 function countsFaults({
   stateSlots: { model, queries, environmentSlot },
 }: System): string | undefined {

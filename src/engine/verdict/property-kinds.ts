@@ -48,7 +48,7 @@ import { isOverBudget } from '../../protocol/budgets.ts';
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
 export type PathEndTest = (path: readonly Int32Array[]) => boolean;
 
-/** A condition without which a property says nothing, such as `p` in "whenever p, then q". */
+/** A condition without which a property holds vacuously, such as `p` in "whenever p, then q". */
 export interface Premise {
   /** Tells the premises of one property apart; empty if there is only one. */
   readonly part: string;
@@ -65,7 +65,7 @@ interface PropertyKindEntry<Kind extends Property> {
   readonly compile: [Kind] extends [LivenessProperty]
     ? (system: System, name: string, property: Kind) => CompiledLiveness
     : (system: System, name: string, property: Kind, judges: Judges) => Check;
-  /** None by default. */
+  /** Lists the premises of the property, for the test of vacuity. None by default. */
   readonly premises?: ((property: Kind) => readonly Premise[]) | undefined;
 }
 
@@ -170,7 +170,10 @@ export function safetyOf(model: Model): readonly (readonly [string, SafetyProper
   );
 }
 
-/** A search also tests the states just outside its bounds. This makes a property ignore those beyond a budget. */
+/**
+ * Makes a property ignore states that exceed a work budget. This is needed because a search also
+ * tests the states just outside its bounds.
+ */
 function withinBudgets(property: SafetyProperty): SafetyProperty {
   switch (property.kind) {
     case 'invariant':
@@ -213,7 +216,7 @@ export function compileLiveness(
   return entryOf(property).compile(system, name, property);
 }
 
-/** The premises of a property: if one is never true, the property holds without saying anything. */
+/** The premises of a property. If one is never true, the property holds vacuously. */
 export function premisesOf(property: Property): readonly Premise[] {
   return entryOf(property).premises?.(property) ?? [];
 }
@@ -275,7 +278,10 @@ export function violatingCycle(
   return repeats ? { start, fairBecause: judged.because } : undefined;
 }
 
-/** Like {@link violatingCycle} for a trace that a check has reported. Its rounds may also differ by a shift. */
+/**
+ * Like {@link violatingCycle}, for a trace that a check has reported. The rounds of its cycle may
+ * also differ in their times or ids.
+ */
 export function reportedCycle(
   system: System,
   name: string,
@@ -291,7 +297,10 @@ export function reportedCycle(
     : undefined;
 }
 
-/** Whether a cycle returns to its first state, apart from messages that pile up unseen by a property that has judged it. */
+/**
+ * Whether a cycle can repeat forever: it returns to its first state, apart from extra messages that
+ * the property `name` doesn't read. The property must already have been evaluated on the cycle.
+ */
 function canRepeat(system: System, name: string, { path, cycleStart }: SlotLasso): boolean {
   const cycle = path.slice(cycleStart);
   return (
@@ -301,8 +310,9 @@ function canRepeat(system: System, name: string, { path, cycleStart }: SlotLasso
 }
 
 /**
- * Decides whether the behavior that repeats a cycle forever satisfies a property. Clocks that advance never return to a time,
- * so the cycle is judged with times that age. Undefined if it can't be repeated forever there.
+ * Decides whether the behavior that repeats a cycle forever satisfies a property. If clocks
+ * advance, no state ever repeats, so the cycle is replayed in a system whose timestamps age
+ * instead. Undefined if it can't be repeated forever in that system.
  */
 export function judgeForever(
   system: System,
@@ -343,7 +353,8 @@ export function violatedBy(
       cycleStart === undefined
         ? undefined
         : reportedCycle(system, name, property, { ...way, cycleStart });
-    // No check has found this path, so a goal that is only far away must not count.
+    // This path doesn't come from a check. So only report `alwaysReachable` if its goal is provably
+    // unreachable, not just far away.
     const isAtEnd = hasTrait(property, 'needsGoalSearch')
       ? goalAfter(system, name, property, way.path) === 'never'
       : !showsWitness(property.kind) && testPathEnd(system, name, property, judges)(way.path);
@@ -414,7 +425,7 @@ export function livenessTermsOf(model: Model, property: FairProperty): LivenessT
   return propertyKinds[property.kind].termsOf(model, property as never);
 }
 
-/** What differs between the kinds of liveness properties. */
+/** The parts that define one kind of liveness property. */
 interface LivenessForm<Kind extends FairProperty> {
   /** The automaton that accepts the behaviors that violate the property. */
   readonly violations: (property: Kind) => Buchi;
@@ -481,7 +492,7 @@ function isTrue(formula: LtlFormula, where: Ltl['where'], view: View): boolean {
   return formula.kind === 'implies' ? !left || right : left === right;
 }
 
-/** The engine's messages when an array or a map can't be allocated or grow. */
+/** Matches the JavaScript engine's messages when an array or a map can't be allocated or grow. */
 const outOfMemory = /buffer allocation failed|typed array length|(Map|Set) maximum size exceeded/;
 
 /** Whether an error means that the process ran out of memory. */
@@ -500,7 +511,7 @@ const noBehavior: Buchi = {
   edges: [[{ to: 0, ...anything }]],
 };
 
-/** From some point on, p is false and q doesn't change. */
+/** Accepts the behaviors in which, from some point on, p is false and q doesn't change. */
 const neverInOnePhase: Buchi = {
   stateCount: 3,
   initial: [0],

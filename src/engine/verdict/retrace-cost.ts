@@ -7,9 +7,15 @@ import { Reference } from '../reference/reference.ts';
 import { stimuliIn } from '../statechart/stimuli.ts';
 import type { Trace } from './trace.ts';
 
-/** A list with more stimuli than this usually comes from the data, so each of its steps is new. */
+/**
+ * A state with more stimuli than this usually computes them from its data, so none of their steps
+ * are cached.
+ */
 const usualStimuliMax = 30;
-/** The number of local steps from long lists of stimuli that makes a replay costly. They take a few seconds. */
+/**
+ * A replay counts as costly if long lists of stimuli make it compute this many local steps, which
+ * takes a few seconds.
+ */
 const localStepsMax = 6000;
 
 /**
@@ -35,7 +41,7 @@ export const isCostlyToRetrace = memoize(({ model, initial, steps, recording }: 
       state = next;
     }
   } catch {
-    // The trace may lead to an error in the spec, which its caller reports.
+    // Ignore an error in the spec here. The caller reports it.
   }
   return false;
 });

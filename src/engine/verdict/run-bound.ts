@@ -1,13 +1,19 @@
 import type { Model } from '../../protocol/model.ts';
 import type { ActionKind } from '../system/action.ts';
 
-/** The runs that a search has checked completely, in a model that has longer ones. */
+/**
+ * A bound on the length of runs, up to which a search has checked all runs of a model that also has
+ * longer ones.
+ */
 export interface RunBound {
-  /** What is limited. A timed model counts ticks instead of timeouts. All steps count if messages or faults alone drive the growth. */
+  /**
+   * The kinds of steps that count toward the bound. A timed model counts ticks instead of timeouts.
+   * All steps count if the state space grows through messages or faults alone.
+   */
   readonly counts: 'timeouts and stimuli' | 'ticks and stimuli' | 'steps';
-  /** Every run with at most this many was checked. */
+  /** Every run with at most this many counted steps was checked. */
   readonly max: number;
-  /** The number of distinct states in these runs. */
+  /** The number of distinct states in the runs within the bound. */
   readonly states: number;
   /** True if Faultline chose the bound, false if `eventsMax` set it. */
   readonly isChosen: boolean;

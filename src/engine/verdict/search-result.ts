@@ -28,7 +28,10 @@ import {
   type Waits,
 } from './verdict.ts';
 
-/** What the features of a check add to a search, which knows none of them. */
+/**
+ * Optional features, such as symmetry reduction, that a check passes to a search so that the search
+ * needn't import them.
+ */
 export interface Features extends Judges {
   /** Merges equivalent states. By default, every state is stored as it is. */
   readonly canonicalForm?: ((system: System) => CanonicalForm) | undefined;
@@ -38,13 +41,15 @@ export interface Features extends Judges {
 
 /** A system that writes one representative for all states that are equivalent. */
 export interface CanonicalForm extends TransitionSystem {
-  /** The number of permutations that it merges, including the identity. */
+  /** The number of process permutations under which states are merged, including the identity. */
   readonly permutationCount: number;
-  /** Whether the search has to be repeated, with another form. */
+  /**
+   * Whether the assumed symmetry has turned out to be wrong, so that the search must be repeated.
+   */
   readonly isMistaken: boolean;
   /** Extends a check to all states that the stored ones represent. */
   everywhere(name: string, make: () => Check): Check;
-  /** The same for a constraint. */
+  /** Extends a constraint to all states that the stored ones represent. */
   constraint(make: () => StateTest): StateTest;
   /** Turns a path of representatives into one of the protocol, with the same length and the same finding. */
   realPath(found: FoundPath): readonly Int32Array[];
@@ -56,18 +61,27 @@ export interface FoundPath {
   readonly path: readonly Int32Array[];
   /** The state after the last step, if it isn't stored. */
   readonly last: Int32Array | undefined;
-  /** The check with the finding. Undefined if the path should lead to exactly this state. */
+  /**
+   * The check that matched the end of the path. Undefined if the real path must end in exactly this
+   * state, not just a symmetric one.
+   */
   readonly check: Check | undefined;
 }
 
-/** The states on the path to a finding, as the protocol visits them. */
+/**
+ * The states on the path to a finding. Under symmetry reduction, the representatives are replaced
+ * by states that form a real path.
+ */
 export function realPath(form: CanonicalForm | undefined, found: FoundPath): readonly Int32Array[] {
   return (
     form?.realPath(found) ?? [...found.path, ...(found.last === undefined ? [] : [found.last])]
   );
 }
 
-/** Prepares the search of a model, by one process or by several. */
+/**
+ * Creates the system, checks and constraint for a search of a model. Local and distributed searches
+ * both use it.
+ */
 export function prepareSearch(
   model: Model,
   options: Omit<SearchOptions, 'search'>,
@@ -141,7 +155,10 @@ export function withinCopies(
 
 /** A model that has been searched, at least in part. */
 export interface SearchedModel {
-  /** Whether the caller wants the result at once after an interruption. Merged states are then compared no further. */
+  /**
+   * Whether the caller needs the result immediately after an interruption. The verification of
+   * merged states is then skipped.
+   */
   readonly mustEndAtOnce?: boolean;
   readonly model: Model;
   readonly system: System;
@@ -154,17 +171,20 @@ export interface SearchedModel {
     readonly depthCut: boolean;
     progress(): Progress;
   };
-  /** The bound that it has completed, if there are longer runs. */
+  /** The bound on the length of runs that the search has completed, if longer runs exist. */
   readonly bound?: RunBound | undefined;
-  /** The forms that the search has merged. */
+  /** Verifies that the states which the search has merged behave alike. */
   readonly forms: MergedForms;
   readonly ending: SearchResult['ending'];
-  /** What the bounds hide from liveness properties, and the reasons for their verdicts, if they were checked. */
+  /**
+   * If liveness properties were checked: the waiting behaviors that the bounds cut off, and why
+   * properties are undecided.
+   */
   readonly liveness?: {
     readonly cutOff: ReadonlyMap<string, CutOff>;
     readonly reasons: ReadonlyMap<string, string>;
   };
-  /** The trace about a decided property, verified. */
+  /** The verified counterexample or witness of a decided property. */
   readonly traceAbout: (name: string, property: Property) => Trace | undefined;
   /** Whether a property without a trace is undecided although the search is complete, and why. */
   readonly undecided: (name: string, property: Property) => Pick<PropertyResult, 'why'> | undefined;
@@ -178,11 +198,12 @@ export function resultOf(searched: SearchedModel): SearchResult {
     try {
       return resultNow(searched);
     } catch {
-      // XState can't replay a trace. The comparison may show why.
+      // XState can't replay a trace, perhaps because of wrongly merged states. So verify the
+      // merging after all.
     }
   }
-  // The merged states of an interrupted search were not compared, and its counterexamples may be impossible in the
-  // protocol. A sample has to do.
+  // An interrupted search hasn't verified its merged states, so its counterexamples may be
+  // impossible in the protocol. Verify a sample now.
   if (!forms.isCurrent) forms.finish(false);
   return resultNow(searched);
 }
@@ -190,7 +211,8 @@ export function resultOf(searched: SearchedModel): SearchResult {
 function resultNow(searched: SearchedModel): SearchResult {
   const { model, search, system, forms, ending, form, bound } = searched;
   const { distinct, generated, depth, frontier, bytes } = search.progress();
-  // A message was inferred to be obsolete and wasn't. What the search has found is real, but it has missed states.
+  // A message was wrongly inferred to be obsolete. The search's findings are real, but it has
+  // missed states.
   const hasMissed = system.stateSlots.obsolete?.wrong !== undefined;
   const coverage: Completeness = {
     complete: search.ending === 'complete' && !forms.isRefuted && !hasMissed,
@@ -277,12 +299,16 @@ export function needsLaterTimes(
   if (model.time.horizon === undefined) return false;
   const isAtHorizon = trace.steps.at(-1)?.state.now === timeAfter(model.time.horizon, model.time);
   const staysThere = trace.cycle !== undefined || hasTrait(property, 'readsDeadlocks');
-  // A counterexample of `alwaysReachable` can end at any time, and says something about all later ones.
+  // A counterexample to `alwaysReachable` can end at any time, but it makes a claim about all later
+  // times.
   const isAboutLater = property.kind === 'alwaysReachable' || (isAtHorizon && staysThere);
   return isAboutLater && readsTime(system, name);
 }
 
-/** How far ahead the processes look in the known steps of a system. */
+/**
+ * The longest waits and unusual timestamps of all processes, in the steps that a system has
+ * computed.
+ */
 export function waitsIn({ stateSlots }: Pick<System, 'stateSlots'>): Waits {
   const most = (key: keyof Waits) =>
     stateSlots.processes

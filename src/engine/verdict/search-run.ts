@@ -41,7 +41,10 @@ import type { CheckProgress, PropertyResult, SearchOptions, SearchResult } from 
 /** The codes of the errors that a property can throw in a state. */
 const propertyErrorCodes: ReadonlySet<string> = new Set(['FL206', 'FL301', 'FL302']);
 
-/** Why a property is undecided if only the loss of surplus copies violates it. */
+/**
+ * Why a property is undecided if its only counterexample depends on dropping surplus copies of
+ * messages.
+ */
 export const needsMoreCopies = {
   why: 'it depends on how many equal messages are in flight',
 } as const;
@@ -50,20 +53,23 @@ export const needsMoreCopies = {
 interface Search {
   readonly system: System;
   readonly search: BreadthFirst;
-  /** Merges equivalent states, if a feature does. */
+  /** Merges symmetric states. Undefined without symmetry reduction. */
   readonly form: CanonicalForm | undefined;
   /** The properties that the search itself decides. */
   readonly checks: readonly Check[];
   /** Decides the liveness properties once the search has found every state. */
   readonly liveness: LivenessCheck;
   readonly compiled: ReadonlyMap<string, CompiledLiveness>;
-  /** The forms that the search has merged. */
+  /** Verifies that the states which the search has merged behave alike. */
   readonly forms: MergedForms;
   /** Puts obsolete messages and surplus copies back into traces, if the search drops them. */
   readonly traces: TracesWithObsolete | undefined;
-  /** The properties whose trace is known to be one with obsolete messages, too. */
+  /** The properties whose counterexample has been confirmed with the obsolete messages put back. */
   readonly confirmed: Set<string>;
-  /** Whether time stops in a state of the complete search, once that is known. */
+  /**
+   * Whether the complete search has a state from which time can never pass. Undefined until it is
+   * computed.
+   */
   timeStops?: boolean;
 }
 
@@ -84,7 +90,7 @@ export class SearchRun {
   readonly #names: readonly string[];
   #ending: SearchResult['ending'] | undefined;
   #current: Search;
-  /** The rest of the check. */
+  /** A generator that does the remaining work of the check. */
   #work: Pausable<void>;
   /** The number of states to expand before the next pause. */
   #slice = 0;
@@ -92,9 +98,12 @@ export class SearchRun {
   #isComparing = false;
   #isFirstSearch = true;
   #isInSlice = false;
-  /** The rest of the work to continue a saved search. */
+  /** A generator that restores a saved search. Undefined once that is done. */
   #restoring: Pausable<void> | undefined;
-  /** The long runs that were replayed in slices, each with its trace unless that has failed. */
+  /**
+   * The long counterexamples and witnesses that have been replayed, each with its trace, or
+   * undefined if the trace couldn't be built.
+   */
   readonly #replayed = new WeakMap<Finding | Trace, Trace | undefined>();
   /** The result of `#confirm` for each trace. */
   readonly #isConfirmed = new WeakMap<Trace, boolean>();
@@ -108,7 +117,8 @@ export class SearchRun {
     this.#options = options;
     this.#features = features;
     this.#merging = Merging.ofData(options.compareAll);
-    // Only one form of a merged state would age.
+    // Don't merge states if timestamps age, because aging would only update one representation of a
+    // merged state.
     if (model.clocks?.ages !== undefined) {
       for (const { role } of model.processes) this.#merging.separate(role);
       for (const { id } of model.monitors) this.#merging.separate(`monitor ${id}`);
@@ -130,12 +140,12 @@ export class SearchRun {
     return this.#current.search;
   }
 
-  /** Merges equivalent states, if a feature does. @internal */
+  /** Merges symmetric states. Undefined without symmetry reduction. @internal */
   get canonicalForm(): CanonicalForm | undefined {
     return this.#current.form;
   }
 
-  /** The forms that the search has merged. @internal */
+  /** Verifies that the states which the search has merged behave alike. @internal */
   get forms(): MergedForms {
     return this.#current.forms;
   }
@@ -144,7 +154,10 @@ export class SearchRun {
     return this.#options.search !== 'depth-first' || this.#options.order !== undefined;
   }
 
-  /** Continues a saved search, if this version can. */
+  /**
+   * Restores a saved search. If another version of Faultline saved it, the search may start from
+   * the beginning instead.
+   */
   *#restore(saved: SavedCheck): Pausable<void> {
     const { checkpoint } = this.#options;
     try {
@@ -174,11 +187,12 @@ export class SearchRun {
       ...prepared.search,
       isSaved: options.checkpoint !== undefined,
       hasParents: this.#hasParents,
-      // Threads choose the first of several paths by the parents.
+      // Threads need stored parents, to choose the same path to a state as a single thread would.
       workers: this.#hasParents && options.order === undefined ? options.workers : undefined,
       ...(options.shape && { shape: options.shape }),
     });
-    // A cycle of representatives may not be a cycle of the protocol.
+    // Skip liveness under symmetry reduction, because a cycle of representatives may not be a cycle
+    // of the protocol.
     const asked = form === undefined ? Object.entries(model.properties) : [];
     const compiled = new Map(
       asked.flatMap(([name, property]) =>
@@ -226,7 +240,8 @@ export class SearchRun {
       }
       this.#ending = 'bytesMax';
     }
-    // What an inference learns must not depend on when the search pauses.
+    // Only consider a restart between slices, so that what is inferred about obsolete messages
+    // doesn't depend on when the search pauses.
     if (this.#isInSlice && this.#obsolete?.isInferred === true) return true;
     if (this.#restartIfDroppingMatters()) return true;
     return this.#ending === undefined || this.#isComparing;
@@ -238,7 +253,8 @@ export class SearchRun {
     if (search.progress().depth === 0) this.#probeInitialStates();
     while (yield* this.#expandSlice()) {
       yield* this.#replayLongRuns();
-      // Only the first search can be saved.
+      // Don't risk an early restart if there is a checkpoint, because only the first search can be
+      // saved.
       if (this.#options.checkpoint === undefined) yield* forms.compareEarly(search.store.count);
       if (forms.isRefuted) this.#restart();
       yield;
@@ -246,7 +262,8 @@ export class SearchRun {
     if (this.#obsolete?.isInferred === true) yield;
     yield* this.#replayLongRuns();
     if (search.ending === 'complete') {
-      // A sample is enough until everything is decided. The rest is compared at the end, when it can be interrupted.
+      // For now, verify only a sample of the merged states. The rest is verified after all
+      // properties are decided, when it can be interrupted.
       yield* this.#compare(false);
       const left = (this.#options.bytesMax ?? Infinity) - search.progress().bytes;
       let outcome = liveness.advance(left, this.#options.isPauseDue);
@@ -273,7 +290,10 @@ export class SearchRun {
     return false;
   }
 
-  /** Replays the long runs that were found, with pauses. `found` can't pause, so it uses these results. */
+  /**
+   * Replays the long counterexamples and witnesses that were found, with pauses. `found` can't
+   * pause, so it uses these results.
+   */
   *#replayLongRuns(): Pausable<void> {
     for (const name of Object.keys(this.model.properties)) {
       const run = this.#unreplayedRunOf(name);
@@ -285,7 +305,8 @@ export class SearchRun {
         yield* verifyInSlices(trace);
         if (this.search.ending === undefined) yield* this.#confirm(name, trace);
       } catch (error) {
-        // The comparison of merged states may show why. Otherwise, `found` meets the same error.
+        // The error may come from wrongly merged states, which their verification will show.
+        // Otherwise `found` throws it again.
         if (!(error instanceof FaultlineError)) throw error;
       }
       this.#replayed.set(run, trace);
@@ -293,7 +314,10 @@ export class SearchRun {
     }
   }
 
-  /** The long run about a property, if it has yet to be replayed. Until then, the property is undecided. */
+  /**
+   * A property's long counterexample or witness, if it hasn't been replayed yet. Until then, the
+   * property is undecided.
+   */
   #unreplayedRunOf(name: string): Finding | Trace | undefined {
     const { search, liveness } = this.#current;
     const run = this.#findingAbout(name) ?? liveness.decided.get(name);
@@ -310,7 +334,10 @@ export class SearchRun {
     return this.search.findings.find(({ check }) => this.#names[check] === name);
   }
 
-  /** Whether `isPauseDue` has cut the last slice short. Otherwise, the search is at a point that doesn't depend on it. @internal */
+  /**
+   * Whether `isPauseDue` has cut the last slice short. If not, the search is at a point that
+   * doesn't depend on timing. @internal
+   */
   get isInSlice(): boolean {
     return this.#isInSlice || this.#restoring !== undefined;
   }
@@ -324,7 +351,10 @@ export class SearchRun {
     yield;
   }
 
-  /** Lets a check that has completed a bound on runs go on with higher ones. @internal */
+  /**
+   * Continues with a higher bound on the length of runs, after the check has completed the current
+   * one. @internal
+   */
   raiseBound(): void {
     const { timeStops: _, ...current } = this.#current;
     const liveness = new LivenessCheck(current.system, current.search, current.compiled);
@@ -356,7 +386,8 @@ export class SearchRun {
         known.add(name);
       }
     } catch (error) {
-      // Merged states have not been compared yet. Only a complete check can tell whose error it is.
+      // Ignore the error for now. Merged states haven't been verified yet, so it may come from
+      // merging and not from the spec.
       if (!(error instanceof FaultlineError) && !isOutOfMemory(error)) throw error;
     }
     for (const name of liveness.decided.keys()) if (!known.has(name)) liveness.decided.delete(name);
@@ -368,21 +399,25 @@ export class SearchRun {
     this.#isComparing = false;
   }
 
-  /** Ends the threads that help. The check can still continue. @internal */
+  /** Ends the worker threads. The check can still continue. @internal */
   close(): void {
     this.search.close();
   }
 
-  /** Whether the check has ended, and not at a limit. @internal */
+  /** Whether the check has ended without reaching a limit. @internal */
   get isDecided(): boolean {
     if (this.#isComparing) return false;
     const isCut = this.search.progress().frontier > 0;
     return this.#ending === 'stopped' || (this.#ending === 'complete' && !isCut);
   }
 
-  /** The check as it is now, to continue later. Undefined if it can't. @internal */
+  /**
+   * A snapshot from which the check can be resumed later. Undefined if it can't be resumed from
+   * here. @internal
+   */
   snapshot(): CheckSnapshot | undefined {
-    // A search that separates merged states depends on the searches before it.
+    // Only the first search can be saved. A restarted one depends on what earlier searches have
+    // learned about merging.
     const search = this.#isFirstSearch ? this.search.snapshot() : undefined;
     const { checkpoint } = this.#options;
     return search && { model: (this.#parts ??= modelParts(this.model, checkpoint?.code)), search };
@@ -408,9 +443,10 @@ export class SearchRun {
   }
 
   /**
-   * Restarts the check with all messages if the search so far may have another result without the obsolete ones.
+   * Restarts the check if dropping obsolete messages may have changed its results so far. Returns
+   * whether it has restarted.
    *
-   * @throws FaultlineError `FL409` for a wrong declaration.
+   * @throws FaultlineError `FL409` if a role wrongly declares a message obsolete.
    */
   #restartIfDroppingMatters(): boolean {
     const { system, search, traces } = this.#current;
@@ -422,7 +458,7 @@ export class SearchRun {
     const objection =
       this.#obsolete!.objection(system, search.findings) ?? this.#unconfirmed(traces);
     if (objection === undefined) return false;
-    // It may only be due to merged states.
+    // The objection may only be caused by wrongly merged states, so check those first.
     if (this.restartIfRefuted()) return true;
     if (typeof objection !== 'string') throw objection;
     this.#obsolete!.keep(objection);
@@ -430,10 +466,14 @@ export class SearchRun {
     return true;
   }
 
-  /** The reason to keep all messages if they end a deadlock or a cycle that the search has found. */
+  /**
+   * A reason to keep all messages, if a deadlock or a cycle that the search has found disappears
+   * when the obsolete messages are put back.
+   */
   #unconfirmed(traces: TracesWithObsolete): string | undefined {
     const { confirmed, system } = this.#current;
-    // The lost copies are the likelier cause, and only a higher bound helps against that.
+    // If surplus copies were dropped too, they are the likelier cause, and keeping obsolete
+    // messages wouldn't help.
     if (system.stateSlots.inboxes.hasCapped) return undefined;
     for (const [name, property] of Object.entries(this.model.properties)) {
       if (confirmed.has(name) || !(isLiveness(property) || hasTrait(property, 'readsDeadlocks')))
@@ -515,7 +555,7 @@ export class SearchRun {
           continue;
         if (finish(this.#confirm(name, trace))) yield [name, trace];
       } catch (error) {
-        // The comparison will show why, and the search will start again.
+        // The verification of merged states will show the cause, and the search will then restart.
         if (!(error instanceof FaultlineError)) throw error;
       }
     }
@@ -551,7 +591,10 @@ export class SearchRun {
     return this.search.ending === 'complete' ? this.stoppedTime() : undefined;
   }
 
-  /** Tells if time stops in the states found so far. Then the search misses what would follow. @internal */
+  /**
+   * A reason to leave properties undecided if time can't pass from some state found so far. The
+   * search then misses everything that would follow. @internal
+   */
   stoppedTime(): Pick<PropertyResult, 'why'> | undefined {
     const stops = (this.#current.timeStops ??= timeStops(this.system, this.search.explored));
     return stops ? stoppedTime : undefined;
@@ -567,7 +610,10 @@ export class SearchRun {
     return trace;
   }
 
-  /** The trace about a property in the system that is searched. */
+  /**
+   * A property's counterexample or witness as the search found it, before dropped messages are put
+   * back.
+   */
   #foundAbout(name: string, property: Property): Trace | undefined {
     const { checks, liveness } = this.#current;
     if (isLiveness(property)) return liveness.decided.get(name);

@@ -6,8 +6,9 @@ import { System } from '../system/system.ts';
 import { storedPath, traceAlong } from './trace.ts';
 
 /**
- * A second system, in which the stored states of a search can be followed beyond its bounds. The system of the search won't
- * do: coverage is read from its tables, and it may drop messages that only a later state needs.
+ * A second system, in which the stored states of a search can be followed beyond its bounds. The
+ * search's own system can't be used: coverage is read from its tables, and it may drop messages
+ * that only a later state needs.
  */
 export class SecondSystem {
   readonly system: System;
@@ -17,7 +18,10 @@ export class SecondSystem {
   readonly #sink = new Successors();
   /** Stored states, as slots of the second system. */
   readonly #slots = new Map<number, Int32Array>();
-  /** For each action of the search, its number in the second system. */
+  /**
+   * For each action number of the search's system, the number of the same action in the second
+   * system.
+   */
   readonly #actions: number[] = [];
 
   constructor(searched: System, search: BreadthFirst, graph: TransitionGraph) {
@@ -33,12 +37,12 @@ export class SecondSystem {
     }
   }
 
-  /** The number of stored states that it has reached. */
+  /** The number of stored states that have been rebuilt in the second system. */
   get count(): number {
     return this.#slots.size;
   }
 
-  /** Takes the actions on the path to a stored state. */
+  /** Rebuilds a stored state in the second system, by replaying the path to it. */
   slotsOf(end: number): Int32Array {
     const graph = this.#graph;
     const path = this.#search.pathTo(end);
@@ -52,7 +56,7 @@ export class SecondSystem {
     return this.#slots.get(end)!;
   }
 
-  /** The step with an action of the search. */
+  /** Takes a step in the second system, given the number of its action in the search's system. */
   take(slots: Int32Array, action: number): SystemStep {
     const steps = this.stepsFrom(slots);
     const step =

@@ -1,6 +1,7 @@
 /**
- * Judges a cycle whose rounds have later times or other ids. Only zones can show that such a cycle repeats forever. This replay
- * is a second opinion, so no other search may use it to find a violation.
+ * Judges a cycle whose rounds differ in their times or ids. Only the zone search can prove that
+ * such a cycle repeats forever. This replay only confirms its result, so no other search may use it
+ * to report a violation.
  */
 import { memoize } from '../../base/maps.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
@@ -23,10 +24,13 @@ import { judgeCycle } from './fairness.ts';
 import type { CompiledLiveness, LassoJudgement, SlotLasso } from './liveness.ts';
 import { outlineKey, type TraceCycle } from './trace.ts';
 
-/** The rounds that follow the one in the trace. */
+/** The number of additional rounds of the cycle that are replayed after the one in the trace. */
 const furtherRounds = 2;
 
-/** What differs between the rounds of a cycle. Undefined for a cycle that a search in ticks could have found. */
+/**
+ * Whether the rounds of a cycle differ in their times, or also in their ids. Undefined for a cycle
+ * that a search in ticks could have found.
+ */
 export function shiftOf(
   system: System,
   { path, actions, cycleStart }: SlotLasso,
@@ -44,7 +48,10 @@ export function shiftOf(
   return actions.some((action) => stretchMs(action) !== undefined) ? 'times' : undefined;
 }
 
-/** Decides whether a cycle with a shift satisfies a property. Undefined if the next rounds take other steps. */
+/**
+ * Decides whether a cycle whose rounds differ in times or ids satisfies a property. Undefined if
+ * the next rounds can't take the corresponding steps.
+ */
 export function judgeShifting(
   system: System,
   { violations, read, fairness }: CompiledLiveness,
@@ -100,7 +107,10 @@ export function judgeShifting(
   });
 }
 
-/** The step of a later round that differs from an action only in its numbers, and has the same rank among such steps. */
+/**
+ * The step in a later round of a cycle that corresponds to `action`. It differs only in its
+ * numbers, and has the same position when such steps are sorted.
+ */
 function counterpart(
   action: Action,
   earlier: readonly SystemStep[],
@@ -119,7 +129,10 @@ function counterpart(
 const keyOf = memoize((action: Action) => jsonKey(action));
 const withoutNumbers = memoize((action: Action) => keyOf(action).replace(/-?\d+(?:\.\d+)?/g, '#'));
 
-/** An action without the fields that differ in a later round. Its fair class then is the same in each round. */
+/**
+ * An action without the fields that differ in a later round, so that its fairness class is the same
+ * in every round.
+ */
 function commonPart(action: Action, later: Action | undefined): Action {
   const shared = (own: EventData, other: EventData) =>
     Object.fromEntries(

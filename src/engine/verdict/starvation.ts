@@ -1,12 +1,14 @@
 /**
- * Fairness to each single message where times age.
+ * Provides fairness to each individual message in a model whose timestamps age.
  *
- * The times in a message change with each tick, so its fair class ignores them. By that class alone, a cycle that delivers new
- * pings would be fair to an old ping that stays in flight forever.
+ * The timestamps in a message change with each tick, so its fairness class ignores them. With that
+ * class alone, a cycle that delivers new pings would count as fair to an old ping that stays in
+ * flight forever.
  *
- * Aging keeps the order of times. So a message also gets a class by the ranks of its times in the state, counted from the
- * oldest time. These ranks name the same message until an older time disappears, which therefore ends the wait of the class.
- * Only finitely many times are older than a starving message, so its class is finally postponed forever.
+ * Aging preserves the order of timestamps. So a message gets a second class from the *ranks* of its
+ * timestamps in the state, counted from the oldest. The ranks identify the same message until an
+ * older timestamp disappears, and that event ends the wait of the class. Only finitely many
+ * timestamps are older than a starving message, so its class is eventually postponed forever.
  */
 import { startTime } from '../../protocol/clock-time.ts';
 import { retiming, splitTimes } from '../../protocol/stored-times.ts';
@@ -48,7 +50,8 @@ export function searchWithoutStarvation(
 }
 
 /**
- * The numbers of the actions that a cycle postpones forever, although it takes equal ones with other times.
+ * The numbers of the actions that a cycle postpones forever, although it takes actions that differ
+ * only in their timestamps.
  *
  * @param taken - The action that the cycle takes in each of its states.
  */
@@ -75,21 +78,29 @@ export function starvedIn(
 /** An action in a state. */
 interface RankedStep {
   readonly action: number;
-  /** The classes that it has only by the ranks of its times. */
+  /**
+   * The fairness classes that the action gets from the ranks of its timestamps, counted from the
+   * oldest in the state.
+   */
   readonly classes: readonly number[];
-  /** The lowest rank that has another time after the step, or Infinity. */
+  /**
+   * The rank of the oldest timestamp that the step replaces or removes, or Infinity if there is
+   * none.
+   */
   readonly changedRank: number;
 }
 
-/** Numbers the steps of a system in which times age, and gives them their fair classes. */
+/** Numbers the steps of a system whose timestamps age, and assigns their fairness classes. */
 class RankedSteps implements FairClasses {
   readonly isStrong: readonly boolean[];
   readonly #system: System;
   readonly #classes: ActionClasses;
   readonly #steps = new Interner<string, RankedStep>();
-  /** The highest rank in each class that has ranks. */
+  /**
+   * For each fairness class that is defined by the ranks of timestamps, the highest of these ranks.
+   */
   readonly #highestRanks = new Map<number, number>();
-  /** The result of {@link #rankedClasses} for each action and ranks. */
+  /** Caches {@link #rankedClasses}, keyed by the action and the ranks of its timestamps. */
   readonly #known = new Map<string, readonly number[]>();
   readonly #sink = new Successors();
 
@@ -99,7 +110,7 @@ class RankedSteps implements FairClasses {
     this.isStrong = classes.isStrong;
   }
 
-  /** The number of each step from a state, by its action. */
+  /** Maps each action that is enabled in a state to the number of its `RankedStep`. */
   from(slots: Int32Array): ReadonlyMap<number, number> {
     const aging = this.#system.stateSlots.aging!;
     const times = aging.timesIn(slots);
@@ -158,10 +169,12 @@ class RankedSteps implements FairClasses {
   }
 }
 
-/** The numbers of the steps from a stored state, by their actions. */
+/** Maps each action that is enabled in a stored state to the number of its `RankedStep`. */
 type StepsFrom = (state: number) => ReadonlyMap<number, number>;
 
-/** The same question with the numbers of steps in place of those of actions. */
+/**
+ * The same search for a lasso, with each action number replaced by the number of its `RankedStep`.
+ */
 function* withRanks(
   question: LassoQuestion,
   steps: RankedSteps,

@@ -12,8 +12,9 @@ import type { Wait } from '../system/time/clock-reads.ts';
 import { storedSlots } from './trace.ts';
 
 /**
- * Whether there is a state from which deliveries and timeouts never let time pass. Only these have to happen before a
- * tick. A stimulus or a fault that ends the loop could also come later, and no search finds what happens then.
+ * Whether there is a state from which deliveries and timeouts never let time pass. Only these two
+ * kinds of steps can be required before a tick. A stimulus or a fault might end such a loop, but it
+ * could also come later, and no search would find what happens then.
  */
 export function timeStops(system: System, found: Explored): boolean {
   if (!mayStopTime(system)) return false;
@@ -26,7 +27,10 @@ export function timeStops(system: System, found: Explored): boolean {
   return trap >= 0;
 }
 
-/** Whether something can stay due forever. Otherwise each delivery and timeout leaves less that is due. */
+/**
+ * Whether a message or a timer can be due forever, as with a delay of 0. Otherwise each delivery
+ * and timeout brings the next tick closer.
+ */
 export function mayStopTime({ stateSlots: { isTimed, model, processes } }: System): boolean {
   return (
     isTimed &&
@@ -54,15 +58,19 @@ export function readsTime({ stateSlots: { queries } }: System, name: string): bo
   );
 }
 
-/** Whether an action may have to happen before time goes on. */
+/**
+ * Whether an action is of a kind that can become due, and must then happen before the next tick.
+ */
 export function comesBeforeTick({ kind }: Action): boolean {
   return kind === 'deliver' || kind === 'timeout';
 }
 
 /**
- * Whether the environment acts forever at a single instant in a cycle. No clock allows that.
+ * Whether a cycle has infinitely many faults, repairs, stimuli or answers within a single instant,
+ * which no real clock allows.
  *
- * @param hasIdleState - Whether time can pass in one of its states without a tick: see `idleTest`.
+ * @param hasIdleState - Whether time can pass in one of the cycle's states without changing it: see
+ * `idleTest`.
  */
 export function stopsTime(cycle: readonly Action[], hasIdleState: boolean): boolean {
   return !hasIdleState && cycle.some(needsTime) && !cycle.some(({ kind }) => kind === 'tick');
@@ -75,17 +83,19 @@ export function needsTime(action: Action): boolean {
   return kind !== 'tick' && roleOf(action) !== 'progress';
 }
 
-/** The fair classes of ticks. There are none unless time is assumed to go on. */
+/** The fairness classes of ticks. Empty unless time is assumed to keep passing. */
 export function tickClasses(system: System, fair: FairClasses): readonly number[] {
   return system.stateSlots.isTimed ? fair.of(system.moves.steps.actions.tick([])) : [];
 }
 
 /**
- * Finds a fair behavior as `findLasso` does. If ticks are fair, time goes on in it, or only charts stop it.
+ * Finds a fair behavior as `findLasso` does. If ticks are fair, time must keep passing in the
+ * behavior, unless the charts alone prevent that.
  *
  * @param slotsOf - The slots of a state of the graph.
  *
- * Cost: that of `findLasso`, and at most three times as much if the environment can act forever at one instant.
+ * Cost: that of `findLasso`, and at most three times as much if the environment can act forever at
+ * one instant.
  */
 export function* lassoInTime(
   system: System,

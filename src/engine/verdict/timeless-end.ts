@@ -1,7 +1,7 @@
 /**
- * Tells whether a cycle, a deadlock or a trap is independent of time. Such a violation is a claim about all later
- * moments, and a search in ticks has only tried some of them. But if no code looks at the clock any more, all moments
- * are alike.
+ * Decides whether a counterexample that ends in a cycle, a deadlock or a trap is independent of
+ * time. Such a violation is a claim about all later moments, and a search in ticks has only tried
+ * some of them. But if no code reads the clock from there on, all moments are alike.
  */
 import type { Model } from '../../protocol/model.ts';
 import type { DeadlockFree, AlwaysReachable, StatePredicate } from '../../protocol/property.ts';
@@ -17,14 +17,17 @@ import { retraceActions, type Trace } from './trace.ts';
 /** A property whose counterexample claims that something never happens. */
 export type EndlessProperty = FairProperty | DeadlockFree | AlwaysReachable;
 
-/** What reads the time at the end of a counterexample. */
+/** Which code reads the time at the end of a counterexample. */
 export interface TimeReaders {
   /** Whether a step reads the clock, or a stored time changes in each round of a cycle. */
   readonly steps: boolean;
   readonly property: boolean;
 }
 
-/** With more states after a deadlock or in a trap, some step counts as reading the clock. */
+/**
+ * The maximum number of states to examine after a deadlock or in a trap. With more, some step is
+ * assumed to read the clock.
+ */
 const laterStatesMax = 2000;
 
 /** Finds out what reads the time in the cycle of a trace, or in the states that can follow its last state. */
@@ -52,7 +55,10 @@ export function timeReadersAfter(
   return { steps, property: readsTime(system, name) };
 }
 
-/** The states that can follow a state, up to the first one in which a step reads the clock. Only their times may differ. */
+/**
+ * The states that can follow a state, up to the first one in which a step reads the clock. States
+ * that differ only in the current time are listed once.
+ */
 function statesAfter(system: System, first: Int32Array): readonly Int32Array[] {
   const keyOf = (slots: Int32Array) => jsonKey({ ...stateRecord(system, slots), now: 0 });
   const states = new Map([[keyOf(first), first]]);
@@ -69,7 +75,7 @@ function statesAfter(system: System, first: Int32Array): readonly Int32Array[] {
 /** Whether a step from a state reads the clock, even if only in a guard that is false. */
 function readsClock(system: System, slots: Int32Array): boolean {
   const { stateSlots } = system;
-  // The tables only know the steps that were tried.
+  // Expand the state first, because the tables only know about steps that have been tried.
   stepsFrom(system, slots);
   return stateSlots.processes.some((table, slot) =>
     table.hasClockRead(stateSlots.pair(slot, slots[slot]!).local),
@@ -78,7 +84,7 @@ function readsClock(system: System, slots: Int32Array): boolean {
 
 function dataOf(system: System, slots: Int32Array): string {
   const { processes, monitors, messages } = stateRecord(system, slots);
-  // A cycle may add copies of a message.
+  // Ignore duplicates, because each round of a cycle may add copies of a message.
   const kinds = [...new Set(messages.map(jsonKey))].sort();
   return jsonKey([processes.map(({ context }) => context), monitors, kinds]);
 }

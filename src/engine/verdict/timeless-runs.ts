@@ -1,6 +1,7 @@
 /**
- * Carries a run between two systems of one model: one whose clocks advance, and one in which times age. The two differ in
- * their times, but not in the order of these times. So a step is named by its action without times, and by its rank.
+ * Transfers a run between two systems of one model: one whose clocks advance, and one whose
+ * timestamps age. Their timestamps differ, but have the same order. So a step is identified by its
+ * action without timestamps, and by its rank among the enabled actions that look the same.
  */
 import { compareTimes, splitTimes } from '../../protocol/stored-times.ts';
 import { sameSlots, Successors } from '../explore/transition-system.ts';
@@ -23,17 +24,20 @@ import { System } from '../system/system.ts';
 import type { SlotLasso } from './liveness.ts';
 import { timelessKey } from './trace.ts';
 
-/** A step without its times. */
+/** A step, identified in a way that doesn't depend on timestamps. */
 export interface TimelessStep {
-  /** The action as text. */
+  /** The action without its timestamps, as text. */
   readonly key: string;
-  /** Its index among the enabled actions with this text, those with older times first. */
+  /**
+   * The action's index among the enabled actions with the same `key`, sorted by their timestamps,
+   * oldest first.
+   */
   readonly rank: number;
-  /** Present for a stretch of time. */
+  /** The milliseconds that pass, if the step lets several ticks pass at once. */
   readonly ms?: number;
 }
 
-/** A run without its times. */
+/** A run, described in a way that doesn't depend on timestamps. */
 export interface TimelessWay {
   /** The index of its initial state. */
   readonly initial: number;
@@ -46,10 +50,13 @@ export type SlotPath = Omit<SlotLasso, 'cycleStart'>;
 /** A tick in which no clock drifts. */
 export const plainTick: TimelessStep = { key: jsonKey({ kind: 'tick' }), rank: 0 };
 
-/** A cycle is repeated until its times have stopped aging, for at most this many steps. */
+/** The maximum number of steps for repeating a cycle until its timestamps have stopped aging. */
 const repeatedStepsMax = 100_000;
 
-/** A deadlock is tested up to 90 days later, while its times are still recognized as times. */
+/**
+ * A deadlock is tested again up to 90 days later. After that, its timestamps would no longer be
+ * recognized as such.
+ */
 const waitMaxMs = 90 * 86_400_000;
 
 /** Whether the clocks of a system advance forever, so that it never returns to a state after a tick. */
@@ -59,10 +66,11 @@ export function clocksAdvance({ stateSlots: { model } }: System): boolean {
 }
 
 /**
- * Runs some work on a path of a system whose clocks advance, in a system with ages that are exact enough for this work.
+ * Transfers a path from a system whose clocks advance to a system whose timestamps age, and runs
+ * `work` on it. Aging gets as precise as `work` needs.
  *
- * @param given - Without actions, any are taken that connect the states.
- * @returns Undefined if times can't age in this model.
+ * @param given - The path. If it has no actions, any actions that connect its states are used.
+ * @returns Undefined if aging isn't sound for this model.
  */
 export function withAgesAlong<Result>(
   system: System,
@@ -73,7 +81,7 @@ export function withAgesAlong<Result>(
   return withAges(system.stateSlots.model, (aged) => work(new TimelessRuns(new System(aged)), way));
 }
 
-/** Takes timeless steps in a system. */
+/** Converts between the paths of a system and runs that are described without timestamps. */
 export class TimelessRuns {
   readonly system: System;
   /** The number of steps that were taken. */
@@ -87,7 +95,7 @@ export class TimelessRuns {
     this.#starts = initialStates(system);
   }
 
-  /** A path without its times. */
+  /** Describes a path of this system without its timestamps. */
   wayOf({ path, actions }: Pick<SlotPath, 'path'> & Partial<SlotPath>): TimelessWay {
     const first = this.system.numberedStart(path[0]!);
     const stretches = actions?.map(stretchMs) ?? stretchesAlong(this.system, path);
@@ -107,7 +115,10 @@ export class TimelessRuns {
     return { initial: this.#starts.findIndex((slots) => sameSlots(slots, first)), steps };
   }
 
-  /** The path of a way. A tick that changes nothing stays in its state. Undefined if a step isn't enabled. */
+  /**
+   * Replays a run that is described without timestamps, and returns its path. A tick that changes
+   * nothing repeats the state. Undefined if a step isn't enabled.
+   */
   take({ initial, steps }: TimelessWay, from = this.#starts[initial]!): SlotPath | undefined {
     const path = [from];
     const actions: Action[] = [];
@@ -128,10 +139,11 @@ export class TimelessRuns {
   }
 
   /**
-   * The behaviors that take a way, and then repeat a cycle forever. An empty cycle has two: the behavior stays where it is,
-   * or time passes and nothing else happens.
+   * The lassos that take `stem` and then repeat `cycle` forever. An empty cycle gives up to two:
+   * the behavior stays in its last state, or time passes and nothing else happens.
    *
-   * @param mayAddCopies - Whether a round may end with more messages in flight. The caller has to test such a cycle with `messagesAddedByLoop`.
+   * @param mayAddCopies - Whether a round may end with more messages in flight. The caller has to
+   * test such a cycle with `messagesAddedByLoop`.
    */
   lassos(
     stem: TimelessWay,
@@ -159,14 +171,15 @@ export class TimelessRuns {
   }
 
   /**
-   * The state long after a deadlock, in a system whose clocks advance. Undefined if waiting or repairs enable progress.
+   * The state long after a deadlock, in a system whose clocks advance. Undefined if waiting or
+   * repairs enable progress.
    *
-   * Ages would take one step for each tick. This samples about 250 later times instead, so it misses a step that is
-   * enabled only in a short window far from any stored time.
+   * Aging would need one step for each tick. This samples about 250 later times instead, so it
+   * misses a step that is enabled only in a short window far from any stored time.
    */
   afterDeadlock(slots: Int32Array): Int32Array | undefined {
     let last: Int32Array | undefined;
-    // The given state comes last, because its future is the result.
+    // Test the given state last, because the function returns that state's future.
     for (const repaired of this.#stuckStates(slots)?.toReversed() ?? []) {
       const text = this.textOf(repaired);
       for (const ms of this.#sampleWaits(repaired)) {
@@ -190,7 +203,10 @@ export class TimelessRuns {
     return [...states.values()];
   }
 
-  /** Waits in milliseconds: until each stored time, and then lengths that grow by a tenth. */
+  /**
+   * The waiting times to try, in milliseconds: until around each stored timestamp, and then a
+   * series that grows by 10% each.
+   */
   #sampleWaits(slots: Int32Array): readonly number[] {
     const { tick = 1 } = this.system.stateSlots.model.time;
     const record = stateRecord(this.system, slots);
@@ -218,7 +234,10 @@ export class TimelessRuns {
     return this.#repeated(before, cycle, textOf, (slots) => controlKey(stateSlots, slots));
   }
 
-  /** Repeats a cycle until a round begins in the same state as an earlier one. None if a round changes the text of the state. */
+  /**
+   * Repeats a cycle until a round begins in the same state as an earlier round. Returns no lasso if
+   * a round changes `textOf` the state.
+   */
   #repeated(
     before: SlotPath,
     steps: readonly TimelessStep[],
@@ -250,7 +269,10 @@ export class TimelessRuns {
     return (this.#keys[id] ??= jsonKey(this.system.timelessAction(id)));
   }
 
-  /** The steps with a key, one for each action, in the order of their times. */
+  /**
+   * The enabled steps whose actions have this key, one for each distinct action, sorted by their
+   * timestamps.
+   */
   #ranked(enabled: readonly SystemStep[], key: string): readonly SystemStep[] {
     const alike = enabled.filter((step) => this.#keyOf(step) === key);
     if (alike.length < 2) return alike;

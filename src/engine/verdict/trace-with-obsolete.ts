@@ -9,7 +9,10 @@ import { testPathEnd, violatingCycle, type Judges } from './property-kinds.ts';
 import { initialStates, jsonKey, stepsFrom, stepWith, type SystemStep } from '../system/steps.ts';
 import { changesBetween, traceAlong, type Trace, type TraceStep } from './trace.ts';
 
-/** Obsolete messages that stay in flight make the first round of a cycle differ from the later ones. */
+/**
+ * The maximum number of rounds for which a cycle is repeated until it closes. With obsolete
+ * messages in flight, its first round can differ from the later ones.
+ */
 const roundsMax = 3;
 
 /**
@@ -21,14 +24,14 @@ export class TracesWithObsolete {
   readonly #judges: Judges;
   readonly #inboxes: Inboxes;
 
-  /** @param reduced - The system that drops them. */
+  /** The first argument is the reduced system, which drops obsolete messages or surplus copies. */
   constructor({ stateSlots: { model, merging, inboxes } }: System, judges: Judges) {
     this.#system = new System(model, undefined, merging);
     this.#judges = judges;
     this.#inboxes = inboxes;
   }
 
-  /** The trace with the same actions. */
+  /** Replays the actions of a trace with all messages kept in flight. */
   along(trace: Trace): Trace {
     const path = new Path(this.#system, trace, false);
     path.take(trace.steps);
@@ -36,9 +39,11 @@ export class TracesWithObsolete {
   }
 
   /**
-   * The counterexample or witness of a property. A deadlock or a fair cycle also has the deliveries that it needs.
+   * Rebuilds a property's counterexample or witness with all messages kept in flight. A deadlock or
+   * a fair cycle gets the extra deliveries that it needs.
    *
-   * @returns Undefined if the dropped messages keep it from being one.
+   * @returns Undefined if the trace is no longer a counterexample or witness once the dropped
+   * messages are back.
    */
   about(name: string, property: Property, trace: Trace): Trace | undefined {
     const start = trace.cycle?.start;
@@ -87,7 +92,10 @@ interface Repetition {
   readonly mayAddCopies?: boolean;
 }
 
-/** A path of the protocol that follows a trace without obsolete messages. */
+/**
+ * Builds a path with all messages kept in flight, by following a trace from which obsolete messages
+ * were dropped.
+ */
 class Path {
   readonly states: Int32Array[];
   readonly actions: Action[] = [];
@@ -112,7 +120,10 @@ class Path {
     return traceAlong(this.#system.stateSlots.model, this.#system, this.states, this.actions);
   }
 
-  /** Begins a round of a cycle. Fairness may demand that each one delivers the messages that a network keeps. */
+  /**
+   * Begins a round of a cycle. If the network keeps delivered messages, fairness may require
+   * delivering them again in each round.
+   */
   beginRound(): void {
     this.#idle = new Set();
     this.#deliverObsolete();
@@ -120,7 +131,7 @@ class Path {
 
   take(steps: readonly TraceStep[]): void {
     for (const { action, state } of steps) {
-      // More messages in flight disable no action.
+      // The action is still enabled, because extra messages in flight disable no action.
       this.#add(stepWith(this.#enabled, action)!);
       this.#reduced = state;
       this.#deliverObsolete();
@@ -148,7 +159,10 @@ class Path {
     });
   }
 
-  /** Unlike an obsolete message, a surplus copy may have an effect. Its delivery would leave the trace. */
+  /**
+   * Whether a delivery changes its receiver's state or emits anything. A surplus copy may do so,
+   * unlike an obsolete message, and delivering it would then diverge from the trace.
+   */
   #hasEffect(id: number, after: Int32Array): boolean {
     const system = this.#system;
     const here = this.states.at(-1)!;

@@ -28,7 +28,7 @@ export interface TraceStep {
   readonly action: Action;
   /** The action on one line: `deliver voteYes participant2 → coordinator`. */
   readonly label: string;
-  /** The action in the words of the protocol, if it has some: `server1 times out`. */
+  /** The action as a sentence, if the protocol declares one for it: `server1 times out`. */
   readonly says?: string;
   /** The action's message, if it goes to or comes from a ready-made server: `range waiters: 3 keys`. */
   readonly command?: string;
@@ -47,9 +47,15 @@ export interface TraceCycle {
   readonly start: number;
   /** Why the cycle satisfies all fairness assumptions, in short phrases. */
   readonly fairBecause: readonly string[];
-  /** Present if zones have found the cycle. Its rounds may differ in their times, or also in their ids. */
+  /**
+   * Present if the zone search has found the cycle. The cycle's rounds may then differ in their
+   * times, or also in their ids.
+   */
   readonly shift?: 'times' | 'ids';
-  /** Whether a run with live processes was judged here, although it may go on. */
+  /**
+   * Present if the trace is from a run with live processes, which was judged at this point although
+   * it might continue.
+   */
   readonly isCalmEnd?: true;
 }
 
@@ -63,11 +69,11 @@ export interface Trace {
   readonly steps: readonly TraceStep[];
   /** The cycle at the end, if a liveness property is violated. */
   readonly cycle?: TraceCycle;
-  /** Present if the processes were live, so that no transition system can take the steps again. */
+  /** Present if the trace is from live processes, whose steps no transition system can replay. */
   readonly recording?: TraceRecording;
 }
 
-/** What a run with live processes has noted, because it can't be computed later. */
+/** The data that a run with live processes has recorded, because it can't be computed later. */
 export interface TraceRecording {
   /** The initial state, and the state after each step. */
   readonly states: readonly {
@@ -84,12 +90,15 @@ export interface TraceRecording {
 }
 
 /**
- * A run with more steps takes about a second to replay. It counts only if it is replayed before a signal or a limit on time
- * ends the search.
+ * A run with more steps than this takes about a second to replay. It only counts as a result if the
+ * replay finishes before a signal or a time limit ends the search.
  */
 export const longRunSteps = 3000;
 
-/** Why a property is undecided after such an end. */
+/**
+ * Why a property is undecided if the search ends before its long counterexample or witness has been
+ * replayed.
+ */
 export const notReplayed = { why: 'the search ended while it was replaying a long run' } as const;
 
 /**
@@ -143,9 +152,11 @@ function stepAt(
 }
 
 /**
- * The label of an action and, if it has them, its sentence and its command.
+ * The texts that describe an action: its label, the protocol's sentence for it, and its command if
+ * it involves a ready-made server.
  *
- * @param changes - Returns the changes of the step. Only called for a request to a ready-made server.
+ * @param changes - Returns the changes of the step. Only called for a request to a ready-made
+ * server.
  */
 export function textsOf(
   model: Model,
@@ -179,7 +190,10 @@ function commandIn(
   return commandText(model, { ...received, from, to }, replies);
 }
 
-/** Like {@link changesBetween}, with the words of ready-made servers for their data and their messages. */
+/**
+ * Like {@link changesBetween}, but adds the descriptions that ready-made servers give for their
+ * data and their messages.
+ */
 export function wordedChanges(
   model: Model,
   before: StateRecord,
@@ -200,7 +214,7 @@ export function wordedChanges(
   });
 }
 
-/** A change as files store it: without the words of {@link wordedChanges}. */
+/** A change as trace files store it: without the descriptions that {@link wordedChanges} adds. */
 export function withoutWords(change: Change): Change {
   if (change.kind === 'sent') return { kind: change.kind, message: change.message };
   if (change.kind !== 'process') return change;
@@ -221,7 +235,8 @@ export function saysOf({ protocol, processes }: Model, action: Action): string |
   try {
     return sentence && onlyText(sentence({ process, event } as never));
   } catch {
-    // An error in a sentence must not hide the step.
+    // If the protocol's function for the sentence throws, the step is still shown, without a
+    // sentence.
     return undefined;
   }
 }
@@ -245,9 +260,10 @@ export function handledEvent(action: Action): EventData | undefined {
 }
 
 /**
- * Takes the actions of a trace again.
+ * Replays the actions of a trace in a system.
  *
- * @param trace - One that was found or replayed, so that each step is enabled.
+ * @param trace - A trace that a search has found or that has been replayed before, so that each
+ * step is enabled.
  * @returns The steps, each with the state before it.
  */
 export function retraceActions(...given: Parameters<typeof retraceInSlices>) {
@@ -325,9 +341,9 @@ export type Change =
       readonly kind: 'monitor';
       /** The name of the monitor. */
       readonly monitor: string;
-      /** Its state before the step. */
+      /** The monitor's state before the step. */
       readonly before: unknown;
-      /** Its state after the step. */
+      /** The monitor's state after the step. */
       readonly after: unknown;
     };
 
@@ -380,7 +396,10 @@ function processChanges(before: ProcessRecord, after: ProcessRecord): Change[] {
     .map((field): Change => ({ kind: 'process', process, ...field }));
 }
 
-/** The messages of `all` that aren't in `taken`. Each occurrence counts. */
+/**
+ * The multiset difference of two lists of messages: `all` without one occurrence of each message in
+ * `taken`.
+ */
 export function withoutEach<Message>(
   all: readonly Message[],
   taken: readonly Message[],
@@ -395,17 +414,22 @@ export function withoutEach<Message>(
 }
 
 /**
- * Replays a trace with XState's public `transition` function and compares every state. This is independent of
- * the tables that the search used. A trace in which times age is replayed once it has real times: see `inRealTime`.
+ * Replays a trace with XState's public `transition` function and compares every state. This is
+ * independent of the tables that the search used. A trace with aging timestamps is skipped until it
+ * has been converted to real time: see `inRealTime`.
  *
- * @throws FaultlineError `FL402` if an action isn't enabled or leads to a different state, or if a cycle
- * doesn't return to its first state, apart from messages that pile up, times that have passed, and its `shift`.
+ * @throws FaultlineError `FL402` if an action isn't enabled or leads to a different state, or if a
+ * cycle doesn't return to its first state, apart from messages that pile up, times that have
+ * passed, and its `shift`.
  */
 export function verifyTrace(trace: Trace): void {
   finish(verifyInSlices(trace));
 }
 
-/** The long traces that were replayed. Later calls, which may not be able to pause, skip them. */
+/**
+ * The long traces that have been verified. Later calls skip them, because these calls may not be
+ * able to pause.
+ */
 const verified = new WeakSet<Trace>();
 
 /** {@link verifyTrace} with pauses. @internal */
@@ -453,7 +477,10 @@ function stateAfter({ start, steps }: Trace, stepCount: number): StateRecord | u
   return stepCount === 0 ? start : steps[stepCount - 1]?.state;
 }
 
-/** The copies that each round of a trace's cycle adds to unordered messages which are in flight all along. */
+/**
+ * The messages of which each round of a trace's cycle adds another copy. Only unordered messages
+ * that are in flight throughout the cycle count.
+ */
 export function copiesAddedPerRound(trace: Trace): readonly Envelope[] {
   const { model, steps, cycle } = trace;
   const first = cycle && stateAfter(trace, cycle.start);
@@ -461,7 +488,8 @@ export function copiesAddedPerRound(trace: Trace): readonly Envelope[] {
   const states = [first, ...steps.slice(cycle!.start).map(({ state }) => state)];
   return withoutEach(states.at(-1)!.messages, first.messages).filter(
     (added) =>
-      // With clocks that advance, the messages of the next round have other times.
+      // If clocks advance, a message with timestamps isn't a copy: it has other timestamps in the
+      // next round.
       (model.clocks === undefined || splitTimes(added).times.length === 0) &&
       queueIndex(model, added) === undefined &&
       states.every(({ messages }) => messages.some((one) => isSameData(one, added))),
@@ -469,8 +497,8 @@ export function copiesAddedPerRound(trace: Trace): readonly Envelope[] {
 }
 
 /**
- * Unordered messages are compared as a multiset. Each queue is compared in order, because
- * records can list the channels in different orders.
+ * A text key for comparing states. Unordered messages are compared as a multiset, and each queue in
+ * order. The order of the channels doesn't matter.
  */
 function recordKey(record: StateRecord, model: Model): string {
   const { now = 0, processes, messages, due = [], monitors = [], partition = '' } = record;

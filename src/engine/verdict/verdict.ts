@@ -30,18 +30,21 @@ import type { Budgets } from '../../protocol/budgets.ts';
  */
 export type Verdict = 'holds' | 'holds in bounds' | 'violated' | 'no violation found' | 'unknown';
 
-/** The runs that a search has covered. Each field is a limit, so an empty scope has all runs. */
+/** The runs that a search has covered. Each field is a limit, so an empty scope covers all runs. */
 export interface Scope {
-  /** Steps happened only at the moments of this grid. */
+  /** Present if steps only happened at evenly spaced moments. */
   readonly grid?: {
     /** The milliseconds between two moments. */
     readonly tickMs: number;
     /** The last moment, in milliseconds after the start. */
     readonly untilMs?: number;
-    /** Present if the grid has no end, but the code was only tested with samples of dates, and of times older than this. */
+    /**
+     * Present if the moments have no end. The code was then only tested with a sample of dates, and
+     * with a sample of the ages above this many milliseconds.
+     */
     readonly sampledAfterMs?: number;
   };
-  /** How often each process took these stimuli and timers at most. */
+  /** The maximum number of times that each process took these stimuli and timers. */
   readonly budgets?: Budgets;
   /** The most timeouts and stimuli in a run. A timed model counts ticks instead of timeouts. */
   readonly events?: number;
@@ -67,7 +70,7 @@ export interface Completeness {
 export interface PropertyResult {
   /** The name of the property. */
   readonly name: string;
-  /** The function that declares the property. */
+  /** The name of the function that declares the property, such as `invariant`. */
   readonly kind: PropertyKind;
   /** The property as a sentence. */
   readonly says: string;
@@ -81,7 +84,10 @@ export interface PropertyResult {
    * counterexamples that end in a cycle, which are only short.
    */
   readonly trace: Trace | undefined;
-  /** The runs that were covered. Present if none of them is a counterexample or a witness. With `unknown`, you haven't declared its bounds. */
+  /**
+   * The runs that were covered. Present if none of them is a counterexample or a witness. If the
+   * verdict is `unknown`, the scope has limits that you haven't declared.
+   */
   readonly scope?: Scope;
   /** Why the verdict is `unknown` although the search is complete. */
   readonly why?: string;
@@ -90,27 +96,34 @@ export interface PropertyResult {
   /** Present if the bounds of the search cut off behaviors that were waiting for the goal of a liveness property. */
   readonly cutOff?: CutOff;
   /**
-   * Present if the verdict is `unknown` because the property is violated at the moments that were tried, but may hold at
-   * others. `trace` is that run. An unreached goal has none.
+   * Present if the verdict is `unknown` because the property is violated at the moments that were
+   * tried, but may hold at others. `trace` is the violating run. It is undefined for a goal that
+   * wasn't reached.
    */
   readonly unconfirmed?: { readonly trace: Trace | undefined };
   /** The names that the property or its monitor asks for and that occur in no state. Present only if there are some, after a complete check. */
   readonly missing?: readonly AbsentName[];
-  /** The data that an invariant reads. Present only if nothing that it reads ever changes, after a complete check. */
+  /**
+   * The values that an invariant reads. Present only after a complete check, and only if none of
+   * them ever changes.
+   */
   readonly constants?: readonly ConstantValue[];
 }
 
 /** A name that a property or its monitor depends on, and that never occurs. */
 export interface AbsentName {
   /**
-   * For a property: a `key` that no context has, or a type of `message` that no process sends. For a monitor: an `observation`
-   * that no process makes, a `field` that it reads in vain, a `tag` that no property reads, or any `answer` in the history of
-   * `linearizable`.
+   * For a property: a `key` that no context has, or a type of `message` that no process sends. For
+   * a monitor: an `observation` that no process makes, a `field` that it reads but that never
+   * exists, a `tag` that no property reads, or any `answer` in the history of `linearizable`.
    */
   readonly kind: 'key' | 'message' | 'observation' | 'field' | 'tag' | 'answer';
-  /** A key or field inside a value has its path: `rows.item.stok`, `log[].trem`. */
+  /** The name. For a key or field inside a value, its path: `rows.item.stok`, `log[].trem`. */
   readonly name: string;
-  /** The roles and monitors that were asked for a key, or the monitor that has the name. Empty for a message. */
+  /**
+   * For a key, the roles and monitors from which the property reads it. For a monitor's name, that
+   * monitor. Empty for a message.
+   */
   readonly of: readonly string[];
   /** The most similar name that does occur. Null if there is none, or if a chart has the name and never uses it. */
   readonly nearest: string | null;
@@ -124,42 +137,57 @@ export interface AbsentName {
 
 /** A value of a context that is the same in every state. */
 export interface ConstantValue {
-  /** The process or monitor. */
+  /** The name of the process or monitor whose context holds the value. */
   readonly of: string;
-  /** Null for the whole context. */
+  /** The key in the context, or null if the value is the whole context. */
   readonly key: string | null;
   /** The value as JSON. */
   readonly value: unknown;
 }
 
-/** What the bounds of a search hide from a liveness property. A livelock in which a counter grows leaves any bounds. */
+/**
+ * The behaviors that the bounds of a search cut off while they wait for the goal of a liveness
+ * property. They may hide a livelock, because one in which a counter grows exceeds any bounds.
+ */
 export interface CutOff {
   /**
    * A shortest path to a waiting state from which the goal can no longer be reached within the bounds. Undefined if it always
    * can. With a bound on runs, the beginning of a fair run that doesn't reach the goal.
    */
   readonly trace: Trace | undefined;
-  /** The fewest steps after that path until one leaves the bounds. If they are many, the bounds aren't the likely cause. */
+  /**
+   * The fewest steps from the end of `trace` to a state outside the bounds. If they are many, the
+   * bounds probably aren't why the goal is unreachable.
+   */
   readonly stepsToBounds: number | undefined;
   /** Present if the trace ends with one round of a wait that seems endless. */
   readonly livelock?: Livelock;
-  /** With a bound on runs: paths to some states that can reach the goal only beyond it. The climb goes on from there. @internal */
+  /**
+   * With a bound on runs: paths to some states that can only reach the goal beyond that bound. The
+   * climb, a heuristic search for long runs, continues from these states. @internal
+   */
   readonly suspects?: readonly ActionPath[];
 }
 
-/** A fair run that still waited for its goal when the work for it ended. No state repeats in it, so it isn't proved endless. */
+/**
+ * A fair run that was still waiting for its goal when the search stopped extending it. No state
+ * repeats in the run, so it isn't proved endless.
+ */
 export interface Livelock {
   /** The number of steps before the round that the trace shows. */
   readonly start: number;
   /** The number of steps in the whole run. */
   readonly steps: number;
-  /** Whether a number was counting down, or a timer is longer than the whole wait. It may then be a long job. */
+  /**
+   * Whether the wait may still end, as for a long job: a number was counting down, or a timer is
+   * longer than the whole wait.
+   */
   readonly mayEnd: boolean;
   /** The numbers that keep changing, such as `term of node`, with their last values. */
   readonly rising: readonly {
     /** The name of the number. */
     readonly what: string;
-    /** Its last value. */
+    /** The number's value at the end of the run. */
     readonly most: number;
   }[];
 }
@@ -202,8 +230,8 @@ export function endsSearch(model: Model, name: string): boolean {
 }
 
 /**
- * The most important violation: the one that the mutation is about, or else an unexpected one, if any, and of these one
- * with a counterexample.
+ * The most important violation. That is the one that the mutation targets, or else an unexpected
+ * one, or else any. Violations with a counterexample are preferred.
  *
  * @internal
  */
@@ -259,9 +287,10 @@ export interface SearchResult {
    */
   readonly unfailing: readonly string[];
   /**
-   * States with equal data are merged, although the order of keys may differ, for example. This is how many
-   * steps and evaluations of properties were compared to verify that it makes no difference. If `made` is lower than
-   * `needed`, the verdict assumes it of the rest: `compareAll` compares that, too.
+   * States with equal data are merged, although the order of keys may differ, for example. This is
+   * how many steps and evaluations of properties were compared to verify that merging makes no
+   * difference. If `made` is lower than `needed`, the verdict assumes that the rest agree. Set
+   * `compareAll` to compare all of them.
    */
   readonly merging: Comparison;
   /**
@@ -274,16 +303,23 @@ export interface SearchResult {
   /** Whether obsolete messages were dropped. Present only if a role declares some, or if they were inferred. */
   readonly obsolete?: ObsoleteUse;
   /**
-   * The runs that were checked completely. Present only if there are longer ones: see `eventsMax`.
+   * The bound up to which all runs were checked. Present only if there are longer runs: see
+   * `eventsMax`.
    */
   readonly bound?: RunBound | undefined;
-  /** How far ahead the processes look. Present only if the model reads the clock. */
+  /**
+   * The longest wait of any process, and any unusual timestamps. Present only if the model reads
+   * the clock.
+   */
   readonly waits?: Waits;
-  /** What is known about all time. Present only if the model reads the clock and declares no horizon. */
+  /**
+   * The result of the search over unbounded time, in which stored timestamps age. Present only if
+   * the model reads the clock and declares no horizon.
+   */
   readonly aging?: AgingResult;
   /**
-   * `shortest`: no other path to a violation or witness has fewer steps. `as found`: where searches took turns, one may have
-   * fewer. Checks no longer report `shortened`.
+   * `shortest`: no other path to a violation or witness has fewer steps. `as found`: several
+   * searches took turns, and a shorter path may exist. Checks no longer report `shortened`.
    */
   readonly traces: 'shortest' | 'shortened' | 'as found';
   /**
@@ -303,9 +339,15 @@ export interface SearchResult {
    * and `constrainedStates` counts the distinct states outside the constraint.
    */
   readonly symbolic?: SymbolicResult;
-  /** Present if the states were covered. Then each of `distinctStates` also stands for the states with fewer messages in flight. */
+  /**
+   * Present if the covering search was used. Each of `distinctStates` then also stands for the
+   * states with fewer messages in flight.
+   */
   readonly covering?: CoveringResult | undefined;
-  /** Present if zones have run. If no other search has come to its end, `distinctStates` counts zones, and `depth` is 0. */
+  /**
+   * Present if the zone search has run. If no other search has finished, `distinctStates` counts
+   * zones, and `depth` is 0.
+   */
   readonly zones?: ZonesResult | undefined;
 }
 
@@ -315,9 +357,12 @@ export interface ZonesResult {
   readonly count: number;
   /** The properties that have no counterexample or witness, at any millisecond and for any values of the counters. */
   readonly proved: readonly string[];
-  /** The names of the fields that count. */
+  /** The names of the fields that the zone search treats as counters. */
   readonly counters: readonly string[];
-  /** Why zones have left a property undecided, as a clause. It names the line if the code is the reason. */
+  /**
+   * Why the zone search has left a property undecided, as a clause. If the user's code is the
+   * reason, it names the line.
+   */
   readonly why?: string;
 }
 
@@ -331,13 +376,19 @@ export interface CoveringResult {
 
 /** What the search in which stored times age has found. */
 export interface AgingResult {
-  /** The verdict for all time. Aging tests samples, so it is `holds` only if zones have proved every property. */
+  /**
+   * The verdict for unbounded time. Aging only tests samples, so the verdict is `holds` only if the
+   * zone search has proved every property.
+   */
   readonly verdict: Verdict;
   /** The number of distinct states that aging has found. */
   readonly states: number;
   /** Ages up to this many milliseconds were exact. */
   readonly exactAgeMs: number;
-  /** Older times kept their order, and the gaps between them up to this many milliseconds. */
+  /**
+   * Timestamps older than `exactAgeMs` kept their order, and the gaps between them were exact up to
+   * this many milliseconds.
+   */
   readonly exactGapMs: number;
   /** Why aging has given up, if it has. */
   readonly why?: string;
@@ -345,9 +396,14 @@ export interface AgingResult {
   readonly horizon?: number;
 }
 
-/** How far ahead the processes of a model with clocks look. */
+/**
+ * The longest wait in a model with clocks, and any timestamps that the search can't represent well.
+ */
 export interface Waits {
-  /** The longest timer, lifetime or wait of a guard. It never ends if it exceeds the horizon. */
+  /**
+   * The longest timer, lifetime or wait of a guard. If it exceeds the horizon, the search never
+   * sees it end.
+   */
   readonly longest: Wait | undefined;
   /** A stored or sent time that lies between two ticks, so that no clock ever shows it. */
   readonly between: Wait | undefined;
@@ -361,11 +417,14 @@ export interface SymbolicResult {
   readonly states: string;
   /** The number of nodes of the diagrams at the end. */
   readonly nodes: number;
-  /** The properties that read so much that their function ran 10,000 times or more, the most first. */
+  /**
+   * The properties that read so much of the state that their function ran 10,000 times or more,
+   * most expensive first.
+   */
   readonly costly: readonly {
     /** The name of the property. */
     readonly property: string;
-    /** How often its function ran. */
+    /** How often the property's function ran. */
     readonly runs: number;
   }[];
 }
@@ -391,7 +450,10 @@ export type SearchOrder = 'breadth-first' | 'depth-first';
 
 /** The options of a search for states. */
 export interface SearchOptions {
-  /** See `SliceOptions`. @internal */
+  /**
+   * Asked regularly during slow work. If it returns true, the search pauses: see `SliceOptions`.
+   * @internal
+   */
   readonly isPauseDue?: (() => boolean) | undefined;
   /** Stops with `unknown` after this many distinct states. */
   readonly statesMax?: number | undefined;
@@ -423,14 +485,20 @@ export interface SearchOptions {
   readonly order?: (Pick<RunBound, 'counts'> & Pick<CostOrder, 'isEnough'>) | undefined;
   /** Limits the copies of each message in flight. @internal */
   readonly copies?: CopyBound | undefined;
-  /** The number of successors after which the search can stop: see `Limits`. */
+  /** The number of successors in a batch. The search can only stop between batches. */
   readonly batchMin?: number | undefined;
 }
 
-/** A bound on the copies of each message in flight. Each trace of a search with it is still one of the protocol. */
+/**
+ * A bound on the copies of each message in flight. Every trace that a search finds within it is
+ * still a real trace of the protocol.
+ */
 export interface CopyBound {
   readonly max: number;
-  /** A state with more copies is cut off, as by a constraint, or it loses the surplus. */
+  /**
+   * What happens to a state with more copies: it is `cut off`, as by a constraint, or its surplus
+   * copies are `lost`.
+   */
   readonly beyond: 'cut off' | 'lost';
 }
 
@@ -438,13 +506,16 @@ export interface CopyBound {
 export interface CheckProgress extends Progress {
   /** The liveness property that is being checked. Undefined during the search for states. */
   readonly liveness: string | undefined;
-  /** The name of the search that is at work. The counts are its own, and `bytes` those of all searches. */
+  /**
+   * The name of the search that is currently running. The counts belong to that search, but `bytes`
+   * covers all searches.
+   */
   readonly search?: string | undefined;
   /** The bound on runs that this search is working on, if it has one. */
   readonly bound?: number | undefined;
   /** The budget for work that the check is trying, if it has chosen one. */
   readonly budget?: number | undefined;
-  /** How the search at work treats time. @internal */
+  /** A description of how the running search treats time. @internal */
   readonly timing?: string | undefined;
   /** The comparison of merged states, while it is in progress. */
   readonly comparing?: Comparison | undefined;

@@ -11,7 +11,10 @@ import { SpecError, traceAlong } from './trace.ts';
 import { pathTo, searchGraph } from '../explore/graph-search.ts';
 import { finish } from '../explore/pausable.ts';
 
-/** The number of states in which to look for a trace to the step. */
+/**
+ * The maximum number of states to search for a trace in which a supposedly obsolete message has an
+ * effect.
+ */
 const statesMax = 30_000;
 
 /**
@@ -23,7 +26,7 @@ export function wrongDeclaration(system: System, wrong: DroppedAt): FaultlineErr
   try {
     error = errorWithTrace(system, wrong);
   } catch (other) {
-    // The error in the declaration is reported before those in charts.
+    // Ignore errors in charts here, because the wrong `obsolete` declaration is reported first.
     if (!(other instanceof FaultlineError)) throw other;
   }
   return error ?? errorAbout(system, system.stateSlots.obsolete!, wrong);
@@ -82,7 +85,10 @@ function changedParts(before: LocalState, after: LocalState): readonly string[] 
 /** A state that the search for a trace has reached. */
 interface Reached {
   readonly slots: Int32Array;
-  /** The way of the message since it became obsolete. Undefined if it isn't in flight, or not yet obsolete. */
+  /**
+   * The receiver's local states since the message became obsolete. Undefined if the message isn't
+   * in flight, or isn't obsolete yet.
+   */
   readonly dropped: DroppedAt | undefined;
   readonly before: Reached | undefined;
 }
