@@ -6,39 +6,53 @@ import { isObject } from '../../protocol/records.ts';
 import type { KeyPath } from './recorder.ts';
 import type { Spelling } from './spelling.ts';
 
-/** A key that never exists. All names have their path: `disk.term`. */
+/**
+ * A key that the user's code reads, but that never exists. The names include their path:
+ * `disk.term`.
+ */
 export interface AbsentKey {
   readonly name: string;
-  /** The keys that exist in its place. */
+  /** The keys that do exist in the records from which the key is read. */
   readonly known: readonly string[];
-  /** The one of them that looks like it, if any. */
+  /** The key in `known` that resembles the absent key, if any. */
   readonly similar: string | undefined;
-  /** The key without the name of the argument, and the keys in its place without their paths. */
+  /**
+   * The path of the key, without the name of the function's argument. `beside` is `known` without
+   * paths.
+   */
   readonly path: KeyPath;
   readonly beside: readonly string[];
-  /** Whether it resembles no other key, and is read only by code that may serve other data too. */
+  /**
+   * Whether the key may be an optional field: it resembles no existing key, and is only read by
+   * code that may also be used for other data.
+   */
   readonly mayBeOptional: boolean;
 }
 
-/** Tells the fields of a record from the keys of a table, which may well be missing. */
+/**
+ * Distinguishes the fixed fields of a record, such as `lease.term`, from the keys of a table, such
+ * as `votes[id]`, which may well be missing.
+ */
 export interface KeyKinds {
-  /** Whether the code spells a name out as a key: `lease.term`. Helpers don't count. */
+  /**
+   * Whether the code has a name as a literal key, as in `lease.term`. Helper functions don't count.
+   */
   readonly isField: (name: string) => boolean;
-  /** The same for the nearest helpers. */
+  /** Whether a helper function that the code calls has a name as a literal key. */
   readonly isHelperField: (name: string) => boolean;
   /** Whether a name is a value, such as the id of a process. */
   readonly isValue: (name: string) => boolean;
-  /** Judges the keys of tables. Without it, they are never reported. */
+  /** Detects misspelled keys of tables. Without it, keys of tables are never reported. */
   readonly spelling?: Spelling | undefined;
 }
 
 /**
- * Decides whether a key that a function has missed is a mistake: none of the values has it, and it is a field, or the
- * misspelled key of a table.
+ * Decides whether a function's read of a missing key is a mistake: no value ever has the key, and
+ * it is a fixed field or the misspelled key of a table.
  *
- * @param missed - From the name of an argument to the key.
- * @param values - Returns all that this argument has ever been.
- * @returns Undefined if it isn't.
+ * @param missed - The path from the name of the function's argument to the key.
+ * @param values - Returns every value that this argument has had.
+ * @returns Undefined if the read isn't a mistake.
  */
 export function confirmAbsent(
   missed: KeyPath,
@@ -50,10 +64,11 @@ export function confirmAbsent(
   const name = path.at(-1)!;
   const mayBeMisspelled = () => (spelling?.unknownWords(name).length ?? 0) > 0;
   if (isProbe(name) || (!isFieldName(name) && !mayBeMisspelled())) return undefined;
-  // Most missed keys soon turn up, and then the data needn't be searched for values.
+  // Test this first: most missing keys do occur in some value, and then the slower tests aren't
+  // needed.
   if (keysBeside(values(), path) === undefined) return undefined;
   const isTableKey = (key: string) => !isFieldName(key) || (!isField(key) && isValue(key));
-  // The entries of a table have the same fields.
+  // All entries of a table have the same fields, so each table key in the path becomes a wildcard.
   const place = path.slice(0, -1).map((key) => (key === null || isTableKey(key) ? null : key));
   const keys = keysBeside(values(), [...place, name]);
   if (keys === undefined) return undefined;
@@ -74,7 +89,10 @@ export function confirmAbsent(
   };
 }
 
-/** Whether the user's code expects a key. XState and packages test any object for keys such as `sessionId` and `length`. */
+/**
+ * Whether the user's own code reads a key by name. XState and other packages probe any object for
+ * keys such as `sessionId` and `length`.
+ */
 function isNamed(place: KeyPath, name: string, { isField, isHelperField }: KeyKinds): boolean {
   return isField(name) || (place.length === 0 && name !== 'length' && isHelperField(name));
 }
@@ -97,7 +115,7 @@ function isFieldName(name: string): boolean {
   return /^[\p{L}_$][\p{L}\d_$]*$/u.test(name);
 }
 
-/** The keys that exist in the place of a missed key. */
+/** The keys that do exist in the records from which a missing key was read. */
 interface KeysBeside {
   readonly known: readonly string[];
   /** The fewest keys that a record has. Infinity without records. */
@@ -105,7 +123,10 @@ interface KeysBeside {
   readonly areOfMap: boolean;
 }
 
-/** Looks for the last key of a path in some values. Undefined as soon as one of them has it. */
+/**
+ * Collects the keys that some values have where `path` ends. Undefined as soon as one value has the
+ * path's last key.
+ */
 export function keysBeside(values: Iterable<unknown>, path: KeyPath): KeysBeside | undefined {
   const place = path.slice(0, -1);
   const name = path.at(-1)!;
@@ -141,10 +162,11 @@ function itemsOf(data: object): readonly unknown[] {
 }
 
 /**
- * Sorts names by where they occur. It reads the code and the data only when it is first asked.
+ * Creates a {@link KeyKinds}, which classifies names by where they occur. It only reads the code
+ * and the data on first use.
  *
  * @param declarations - A chart, or the functions that read the keys.
- * @param data - Returns all data that they can compute a key from.
+ * @param data - Returns all data from which these functions can compute a key.
  */
 export function keyKindsIn(declarations: unknown, data: () => readonly unknown[]): KeyKinds {
   const parsed = () => runFunctionsIn(declarations).flatMap((code) => parseFunction(code) ?? []);

@@ -17,12 +17,18 @@ import { requireNoSharedWrite } from './shared-writes.ts';
 import { findUnofferedStimuli, type UnofferedStimuli } from './unoffered-stimuli.ts';
 import { vacuityTest } from './vacuity.ts';
 
-/** What filled the tables. A `SearchResult` has these fields. */
+/**
+ * The outcome of the search or the random runs whose steps are audited. A `SearchResult` has these
+ * fields.
+ */
 export interface SeenSteps extends Partial<Pick<SearchResult, 'ending'>> {
   readonly properties: readonly PropertyResult[];
   /** Whether the tables hold all reachable states. */
   readonly isExplored: boolean;
-  /** Asks for the names that are absent from random runs. A search that was cut short reports none. */
+  /**
+   * Whether the steps come from random runs. Absent names are then reported, although they aren't
+   * for a search that was cut short.
+   */
   readonly isRandom?: boolean;
 }
 
@@ -31,7 +37,10 @@ export type AuditExtent = 'all' | 'bound' | 'until stopped' | 'runs';
 
 /** A sign that a spec checks less than its author thinks, as plain JSON data. */
 export type AuditDoubt =
-  /** No verdict passes with this doubt. Without a `property`, it concerns them all. */
+  /**
+   * A name that can never exist. With this doubt, no verdict counts as passing. Without a
+   * `property`, the doubt concerns all properties.
+   */
   | { readonly kind: 'impossible name'; readonly property?: string; readonly text: string }
   | {
       readonly kind: 'absent name';
@@ -63,13 +72,15 @@ export interface Audited {
 }
 
 /**
- * Calls the user's functions again on the steps that a search or a walk has seen, and finds why a property could not have
- * failed: a name that never occurs, data that never changes, stimuli that are never offered. After a violation, it only
- * looks for fields that charts miss in the replies of servers, which may have caused the violation.
+ * Calls the user's functions again on the steps that a search or a walk has seen, and finds why a
+ * property could not have failed: a name that never occurs, data that never changes, stimuli that
+ * are never offered. After a violation, it only looks for fields that charts read but that the
+ * replies of servers lack, which may have caused the violation.
  *
  * @throws FaultlineError `FL214` for a step that depends on an outer variable.
  *
- * Cost: at most one more call for each distinct local step. There are far fewer of them than states.
+ * Cost: at most one more call for each distinct local step. There are far fewer of them than
+ * states.
  */
 export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
   const extent = extentOf(seen);
@@ -113,7 +124,10 @@ export function auditSteps(stateSlots: StateSlots, seen: SeenSteps): Audited {
   return { properties, doubts };
 }
 
-/** A plain function isn't called, so the variables that it would change keep their first values. */
+/**
+ * Refuses a plain function in a chart's actions that writes a variable which other code reads. A
+ * check doesn't call such functions, so the variable would keep its initial value.
+ */
 function requireNoSkippedWrite({ model }: StateSlots): void {
   const withHelpers = (functions: readonly object[]) => [...functions, ...helpersOf(functions)];
   const skipped = model.processes.flatMap(({ chart }) => [...skippedActionsOf(chart.config)]);

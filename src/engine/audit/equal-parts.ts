@@ -5,13 +5,17 @@ import { frozenCopy } from '../../protocol/values/copies.ts';
 import { isConstant, noteOf } from '../../protocol/values/notes.ts';
 import type { FoundContext } from './found-values.ts';
 
-/** The number of runs of each property that are repeated, and the number of forms of each merged state. */
+/**
+ * The number of evaluations that are repeated for each property. `formsMax` is the number of
+ * representations that are tried for each merged state.
+ */
 const runsMax = 100;
 const formsMax = 3;
 
 /**
- * Finds the properties that compare two equal objects of one context by identity. For a property these are one object, but
- * a guard would tell them apart. Some runs are repeated with the chart's own objects, and with the equal ones among them joined.
+ * Finds the properties that compare two equal objects of one context by identity. A property sees
+ * them as one object, but a guard would distinguish them. Some evaluations are repeated twice: with
+ * the chart's own objects, and with equal objects unified.
  */
 export function findEqualPartReaders(stateSlots: StateSlots): ReadonlySet<string> {
   return new Set(stateSlots.queries.filter(tellsEqualPartsApart).map(({ name }) => name));
@@ -40,7 +44,10 @@ function tellsEqualPartsApart(query: Query): boolean {
   return false;
 }
 
-/** The context of a process in one of its merged forms, or in the last one. */
+/**
+ * The context of a process in the representation at index `form` of its merged state, or in the
+ * last one if there are fewer.
+ */
 function contextIn(
   { stateSlots, slots }: Seen,
   slot: number,
@@ -58,7 +65,10 @@ function contextIn(
   return state.snapshot.context as FoundContext;
 }
 
-/** A copy of a context with the same constants. It shares no other object with another copy. */
+/**
+ * A deep copy of a context that keeps its constants. With `joinsEqual`, equal objects in it become
+ * one object.
+ */
 function copyOf(
   context: FoundContext,
   joinsEqual: boolean,

@@ -13,15 +13,15 @@ import { ValueTable } from '../../protocol/values/value-table.ts';
 import { knownCalls, type ChartTable } from './known-calls.ts';
 
 /**
- * A known call that was made again, with its result as text. A chart that depends only on its context and the event gives
- * that result at any time, and in any copy of its modules.
+ * A step of the search that was repeated, with its result as text. A chart that depends only on its
+ * context and the event gives that result at any time, and in any copy of its modules.
  */
 export interface RetakenStep {
   /** The id of the process, or `monitor <id>`. */
   readonly owner: string;
-  /** Undefined for a start or a restart. */
+  /** The chart's state before the step. Undefined for a start or a restart. */
   readonly from: LocalState | undefined;
-  /** Undefined for a call of the role's function `stimuli`. */
+  /** The cause of the step. Undefined for a call of the role's `stimuli` function. */
   readonly trigger: Trigger | undefined;
   readonly result: string;
   /** Takes the step again, and returns the result. */
@@ -31,9 +31,10 @@ export interface RetakenStep {
 }
 
 /**
- * Takes the known steps of each process and then of each monitor again, from their starts on.
+ * Repeats the known steps of each process and then of each monitor, beginning with their starts.
  *
- * @returns For each of them, its starts. All other steps follow from these.
+ * @returns For each process and monitor, its initial steps. All other steps are reachable from
+ * these through `then`.
  */
 export function followSteps(stateSlots: StateSlots): readonly (readonly RetakenStep[])[] {
   const { model, processes, monitors } = stateSlots;
@@ -44,7 +45,8 @@ function follow(model: Model, index: number, table: ChartTable): readonly Retake
   const { states, steps } = table;
   const call = callerIn(model, index, states.values);
   const owner = ownerOf(table);
-  // A guard may have kept a stimulus from being a step. A single machine has too many of those.
+  // Also repeat the stimuli that a guard has rejected, except in the check of a single machine,
+  // which has too many of them.
   const calls = [...knownCalls(table)].filter(
     ({ state, trigger }) =>
       model.protocol.machine === undefined || !trigger || steps.get(state, trigger)!.taken,
@@ -83,7 +85,7 @@ function startInputs(table: ChartTable): readonly unknown[] {
   return [...inputs, ...[...disks].map((recovered) => ({ ...(inputs[0] as object), recovered }))];
 }
 
-/** These steps and all that follow, each after those that lead to it. */
+/** The given steps and all that follow from them, in breadth-first order. */
 export function allSteps(first: readonly RetakenStep[]): readonly RetakenStep[] {
   const all = [...first];
   for (const { then } of all) all.push(...then);
@@ -96,9 +98,10 @@ export function isDifferentNow({ repeat, result }: RetakenStep): boolean {
 }
 
 /**
- * Takes the same steps in another copy of the modules, the last one first. Returns one with another result.
+ * Repeats steps in a fresh copy of the modules, last step first. Returns a step that has a
+ * different result there.
  *
- * @param index - That of the process or monitor in {@link followSteps}.
+ * @param index - The index of the process or monitor in the result of {@link followSteps}.
  */
 export function findDifferentIn(
   copy: Model,
@@ -115,12 +118,16 @@ export function findDifferentIn(
   return undefined;
 }
 
-/** So many steps are taken again after each search, in equal shares for the processes and monitors. */
+/**
+ * The number of steps that are repeated after each search, divided equally among the processes and
+ * monitors.
+ */
 const retakenMax = 64;
 
 /**
- * Takes the first steps of a search again. The search has computed each of them once, so a later write to a variable outside
- * the charts has had no effect on it. This needs no fresh copy of the modules, and also covers the variables of packages.
+ * Repeats the first steps of a search, to detect a dependence on variables outside the charts. The
+ * search has cached each step, so it wouldn't notice a later write to such a variable. This test
+ * needs no fresh copy of the modules, and also covers the variables of packages.
  *
  * @throws FaultlineError `FL214` if a step has another result now.
  */
@@ -143,7 +150,7 @@ function stepIfAny({ stepper }: ChartTable, from: LocalState, trigger: Trigger) 
   try {
     return stepper.once(from, trigger);
   } catch {
-    // Only the search knows what to do if a step asks for the time or for its actors.
+    // Skip a step that needs a clock or its actors, which only the search can supply.
     return undefined;
   }
 }
@@ -152,12 +159,15 @@ function ownerOf(table: ChartTable): string {
   return 'locals' in table ? table.declaration.id : table.owner;
 }
 
-/** About this many steps are taken between the steps of other processes. That covers every pair in a small model. */
+/**
+ * The approximate number of steps to run when interleaving the steps of different processes. That
+ * covers every pair in a small model.
+ */
 const interleavedMax = 400;
 
 /**
- * Takes steps of the others after each step of a process, because a later step may undo what it has written. Returns a step
- * that has changed the result of another.
+ * Finds a step of one process that changes the result of another process's step. It runs the other
+ * processes' steps after each single step, because a later step may undo a write.
  */
 export function findInterference(
   firsts: readonly (readonly RetakenStep[])[],
@@ -208,7 +218,10 @@ interface Called {
   readonly step?: LocalStep;
 }
 
-/** Makes the calls of a process or a monitor in one copy of the modules. An error is a result, too. */
+/**
+ * Returns a function that runs the steps of a process or a monitor in one copy of the modules. A
+ * thrown error counts as a result.
+ */
 function callerIn(model: Model, index: number, values: ValueTable) {
   const take = stepsIn(model, index, values);
   return (from: LocalState | undefined, trigger: Trigger | undefined, earlier?: Called): Called => {
@@ -231,13 +244,17 @@ function stepsIn(model: Model, index: number, values: ValueTable): TakeStep {
   if (process === undefined)
     return stepperOf(monitors[index - processes.length]!.chart, { values }).once;
   const { once, step } = stepperOf(process.chart, { values }).as(process.id, process);
-  // Only compared steps have constants instead of what a single machine generates anew.
+  // For a single machine, use `step`. Only that function replaces generated values, such as random
+  // ids, by constants.
   if (protocol.machine !== undefined) return step;
   if (time.timeouts !== 'timed') return once;
   return (from, trigger) => once(from, { ...trigger, now: trigger.now ?? startTime });
 }
 
-/** Whether two steps with one table of values would have the same text. Writing that takes longer than most steps. */
+/**
+ * Whether two steps that share a `ValueTable` would have the same result text. This is a shortcut,
+ * because building the text takes longer than most steps.
+ */
 function isSameStep(one: LocalStep, other: LocalStep): boolean {
   return (
     one.taken === other.taken &&
@@ -255,7 +272,10 @@ function resultText({ next, emissions, taken: isTaken }: LocalStep): string {
   return `${isTaken}${events}${state}`;
 }
 
-/** Most steps stay in their state. Not by form: states of one form may list their actors in different orders. */
+/**
+ * Caches the text of each state, because most steps stay in their state. The key is the object,
+ * because equal states may list their actors in different orders.
+ */
 const stateTexts = new WeakMap<LocalState, string>();
 
 function dataOf({ snapshot, actors, timers }: LocalState): readonly unknown[] {

@@ -6,8 +6,9 @@ import type { View } from '../../protocol/view.ts';
 import { mayChange } from './spelling.ts';
 
 /**
- * Whether data is constant because an invariant demands it, as with `!context.revoked`. Such an invariant isn't vacuous:
- * each value is a flag or a counter at 0, a chart has code that changes it, and a change would violate the invariant.
+ * Whether data is constant because an invariant demands it, as with `!context.revoked`. Such an
+ * invariant isn't vacuous: each value is a boolean or a counter at 0, a chart has code that changes
+ * it, and a change would violate the invariant.
  *
  * Cost: two calls of the invariant and one look at a chart's code, for each value.
  */
@@ -18,13 +19,16 @@ export function areChangesForbidden(
 ): boolean {
   if (!constants.every((one) => isChangeable(stateSlots, one))) return false;
   const raised = constants.map((one) => ({ ...one, value: one.value === 0 ? 1 : !one.value }));
-  // `sent === received` rejects each change alone, but allows both together.
+  // Also try all changes together: `sent === received` rejects each change alone, but allows both.
   const trials = [...raised.map((one) => [one]), raised];
   const queries = stateSlots.queries.filter(({ name }) => name === property);
   return queries.every((query) => trials.every((changes) => changesAnswer(query, changes)));
 }
 
-/** Whether a value is a flag or a counter at 0, and its chart has code that changes it. For other values, no change can be guessed. */
+/**
+ * Whether a value is a boolean or a counter at 0, and its chart has code that changes it. For other
+ * values, there is no obvious change to try.
+ */
 function isChangeable(stateSlots: StateSlots, { of, key, value }: ConstantValue): boolean {
   if (key === null || (typeof value !== 'boolean' && value !== 0)) return false;
   const owner = [...stateSlots.processes, ...stateSlots.monitors].find(
@@ -33,7 +37,10 @@ function isChangeable(stateSlots: StateSlots, { of, key, value }: ConstantValue)
   return owner !== undefined && mayChange(owner.declaration.chart, key, value);
 }
 
-/** Whether a property answers otherwise for the changed values, and reads nothing new, as `!committed || voted` would. */
+/**
+ * Whether changing these values changes a property's result, without making it read anything new,
+ * as `!committed || voted` would.
+ */
 function changesAnswer(query: Query, changes: readonly ConstantValue[]): boolean {
   const changed = <Chart extends { readonly id: string; readonly context: unknown }>(
     chart: Chart,

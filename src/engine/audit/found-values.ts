@@ -1,13 +1,15 @@
 import type { ProcessTable } from '../system/process-table.ts';
 import type { StateSlots } from '../system/state-slots.ts';
 
-/** The data of a chart. */
+/** The context of a chart. */
 export type FoundContext = Readonly<Record<string, unknown>>;
 
 /**
- * The contexts that a search has found for a process or monitor, in that order. None for other slots.
+ * The contexts that a search has found for the process or monitor in a slot, in the order in which
+ * they were found. Other slots have none.
  *
- * They come from the search's tables, which may also contain a few that only a step beyond a limit would lead to.
+ * They come from the search's tables, which may also contain a few that only a step beyond a limit
+ * would lead to.
  *
  * @param countMax - If there are more, the first ones are left out.
  *
@@ -63,7 +65,10 @@ export function contextOfState(
   return stateSlots.propertyValues.show(number, '') as FoundContext;
 }
 
-/** The numbers of the local states or inboxes that a search has found for a process, in that order. */
+/**
+ * The numbers of the local states or inboxes that a search has found for a process, in the order in
+ * which they were found.
+ */
 export function partsIn(
   stateSlots: StateSlots,
   slot: number,
@@ -93,7 +98,7 @@ export function fieldCode(object: string, key: string): string {
   return /^[a-z_$][\w$]*$/i.test(key) ? `${object}.${key}` : `${object}[${quotedCode(key)}]`;
 }
 
-/** A text as code. */
+/** A string as a JavaScript literal, with quotes. */
 export function quotedCode(text: string): string {
   return /^[\w .:-]*$/.test(text) ? `'${text}'` : JSON.stringify(text);
 }

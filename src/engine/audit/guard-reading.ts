@@ -37,10 +37,10 @@ export interface GuardMoment {
 }
 
 /**
- * Evaluates the guard of an arrow, and records the values that it reads.
+ * Evaluates the guard of a transition, and records the values that it reads.
  *
- * @param arrow - The arrow's name in the outline.
- * @returns undefined when the arrow has no guard, or the guard cannot be evaluated.
+ * @param arrow - The transition's name in the chart's outline.
+ * @returns undefined when the transition has no guard, or the guard cannot be evaluated.
  */
 export function readGuard(
   chart: AnyStateMachine,
@@ -127,7 +127,8 @@ function leaf(
 ): boolean | undefined {
   const reads = new Map<string, unknown>();
   const recorder = new Recorder(({ path, value, how }) => {
-    // A guard only passes through a record, and a list is shown as a whole.
+    // Only record the values at the ends of paths. A record that the guard reads into is skipped,
+    // and a list is recorded as a whole.
     if (path.includes(null) || typeof value === 'function') return;
     if (how === 'list' || !isPlainObject(value)) reads.set(path.join('.'), value);
   });

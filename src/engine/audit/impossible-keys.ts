@@ -1,7 +1,7 @@
 /**
- * Refuses a property, a monitor or a function `stimuli` that reads a key which can't exist. It would compare `undefined`, and
- * so could pass whatever the protocol does. A key that some chart can set only gets a doubt, because a property may say that
- * it is never set.
+ * Refuses a property, a monitor or a function `stimuli` that reads a key which can't exist. It
+ * would compare `undefined`, and so could pass whatever the protocol does. A key that some chart
+ * can set only causes a warning, because a property may assert that it is never set.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { faultKinds } from '../../protocol/faults.ts';
@@ -30,28 +30,28 @@ import {
   isWritten,
 } from './written-keys.ts';
 
-/** What a path of keys begins with: a context, an event, or else any other value. */
+/** The kind of value from which a key is read: a context, an event, or any other value. */
 export interface KeyPlace {
-  /** How an error says that all of them lack a key: `no context of client`. */
+  /** The phrase by which an error says that no such value has the key: `no context of client`. */
   readonly holder: string;
-  /** The roles and monitors whose contexts are meant. */
+  /** If the key is read from a context: the roles and monitors that the context can belong to. */
   readonly owners?: readonly string[];
-  /** The types and wildcards of the events that are meant. */
+  /** If the key is read from an event: the event types and wildcards that the event can have. */
   readonly types?: readonly string[];
 }
 
-/** A key that a function has read, and that no value in its place has had. */
+/** A key that a function has read, but that the records it was read from never have. */
 interface MissingKey extends KeyPlace {
-  /** The subject of an error: `The property mutex`. */
+  /** The code that reads the key, as the subject of an error message: `The property mutex`. */
   readonly reader: string;
   readonly path: KeyPath;
-  /** The keys that exist in its place. */
+  /** The keys that these records do have. */
   readonly known: readonly string[];
   readonly nearest: string | null;
 }
 
 /**
- * Judges a key that no value has had.
+ * Refuses a key that never occurred in the search, unless some chart can write it.
  *
  * @throws FaultlineError `FL310` if no chart writes the key, with any parameters or mutation.
  */
@@ -79,8 +79,8 @@ export function requirePossible(model: Model, spelling: Spelling, missing: Missi
 }
 
 /**
- * Judges a type of message or observation that has never occurred. Several protocols may share a property or a monitor that
- * names a type which only some of them have, so only a misspelling is refused.
+ * Refuses a type of message or observation that has never occurred, if it looks misspelled. Other
+ * unknown types are allowed, because several protocols may share a property or a monitor.
  *
  * @throws FaultlineError `FL310`.
  */
@@ -98,9 +98,10 @@ export function requirePossibleType(
 }
 
 /**
- * Judges a field that a property has missed in a view, a process, or the view's `parameters` or `faults`. A property that
- * several protocols share may ask for a parameter that only some of them have, so only a misspelling is refused. All
- * processes have the same fields.
+ * Refuses a nonexistent field that a property reads from a view, a process, or the view's
+ * `parameters` or `faults`. For a process, any unknown field is refused, because all processes have
+ * the same fields. Otherwise only a misspelling is refused, because several protocols with
+ * different parameters may share a property.
  *
  * @throws FaultlineError `FL310`.
  */
@@ -122,19 +123,23 @@ export function requireViewField(model: Model, property: string, path: KeyPath):
   );
 }
 
-/** A property, a monitor or a function `stimuli`. */
+/** User code whose reads are audited: a property, a monitor or a `stimuli` function. */
 interface Reader {
-  /** The subject of an error. */
+  /** A name for the code, as the subject of an error message: `The monitor history`. */
   readonly reader: string;
-  /** Holds its functions. */
+  /** The declaration that contains the functions to audit. */
   readonly declaration: unknown;
-  /** Calls them on recorded data. It is needed only if they read a name that the data doesn't have. */
+  /**
+   * Calls the functions on data that records reads. Only used if they read a name that the data
+   * doesn't have.
+   */
   readonly call: () => void;
 }
 
 /**
- * Finds the mistakes that a recorder can't see, because they aren't reads from the data itself: a comparison with a misspelled
- * text, and an unknown member of a value that the code has made, as in `queue.filter(isOld).lenght` or `{ ...event }.trem`.
+ * Finds the mistakes that a `Recorder` can't see, because they aren't reads from the data itself: a
+ * comparison with a misspelled text, and an unknown member of a value that the code has made, as in
+ * `queue.filter(isOld).lenght` or `{ ...event }.trem`.
  *
  * @throws FaultlineError `FL310`.
  */
@@ -151,7 +156,8 @@ export function requireKnownNames(
     (name) => !isBuiltIn(name) && !written.has(name) && !spelling.isInData(name),
   );
   for (const { name, holder, known } of missedMembers(suspects, call)) {
-    // A helper may serve other data too, and test for a field that this protocol doesn't use.
+    // A helper may also be used for other data, and test for a field that this protocol doesn't
+    // have.
     const isMistake =
       own.flatMap(membersReadBy).includes(name) || known.some((one) => isMisspelling(name, one));
     if (!isMistake || isWritten(model, name)) continue;
@@ -173,7 +179,10 @@ export function requireKnownNames(
   }
 }
 
-/** The values that have no fields of the user's, and what a message calls them. */
+/**
+ * The prototypes of built-in values that have no user-defined fields, each with the name that error
+ * messages use.
+ */
 const builtIns = new Map<object, string>([
   [Array.prototype, 'a list'],
   [String.prototype, 'a text'],
@@ -182,7 +191,7 @@ const builtIns = new Map<object, string>([
   [Map.prototype, 'a Map'],
 ]);
 
-/** A member that a value has been asked for in vain. */
+/** A member that code has read from a value that doesn't have it. */
 interface MissedMember {
   readonly name: string;
   /** What an error calls the value. */
@@ -190,7 +199,10 @@ interface MissedMember {
   readonly known: readonly string[];
 }
 
-/** Watches which of some names a call reads from a built-in value, or from a copy of a record. Only a prototype can notice that. */
+/**
+ * Finds which of `names` a call reads from a built-in value, or from a copy of a record, that lacks
+ * them. Only a getter on the prototype can detect such a read.
+ */
 function missedMembers(names: readonly string[], call: () => void): readonly MissedMember[] {
   const misses = new Map<string, MissedMember>();
   const watcher = (name: string, prototype: object): PropertyDescriptor => ({
@@ -206,7 +218,8 @@ function missedMembers(names: readonly string[], call: () => void): readonly Mis
       Reflect.set({ __proto__: null }, name, value, this);
     },
   });
-  // If all objects had a field of a property descriptor, `Object.defineProperty` would fail.
+  // Don't add a name such as `value` to `Object.prototype`. Every property descriptor would inherit
+  // it, and `Object.defineProperty` would fail.
   const prototypesFor = (name: string) =>
     name in Object.getOwnPropertyDescriptor([], 'length')!
       ? [...builtIns.keys()]
@@ -221,20 +234,26 @@ function missedMembers(names: readonly string[], call: () => void): readonly Mis
   return [...misses.values()];
 }
 
-/** The fields of views. */
+/** The field names of the views that properties get. */
 const viewFields = new Set(
   'alive context done faults from id messages now parameters paused processes role to type'.split(
     ' ',
   ),
 );
 
-/** Whether JavaScript or a view has this name. Leaving these out spares the prototypes a change. */
+/**
+ * Whether JavaScript or a view defines this name. Such names needn't be watched, which avoids
+ * patching prototypes.
+ */
 function isBuiltIn(name: string): boolean {
   const isMember = [...builtIns.keys()].some((one) => name in one);
   return isMember || /^\d/.test(name) || viewFields.has(name) || isProbe(name);
 }
 
-/** The names that a function reads from its data. A call of a missing method throws by itself. */
+/**
+ * The member names that a function reads from its data. Method calls are left out, because calling
+ * a missing method throws anyway.
+ */
 function membersReadBy(parsed: ParsedFunction): readonly string[] {
   const outer = new Set(
     parsed.variables.filter((one) => parsed.isFree(one)).map(({ name }) => name),
@@ -243,7 +262,7 @@ function membersReadBy(parsed: ParsedFunction): readonly string[] {
     const parent = parsed.parentOf(node);
     const isCalled = parent?.type === 'CallExpression' && parent.callee === node;
     const isOfConstant = outer.has(dottedName(node)?.split('.')[0] ?? '');
-    // A chart gets `{ context, event }`.
+    // Destructuring `event` from the argument `{ context, event }` isn't a read of data.
     const isArgument = parent === parsed.parameters[0] && keyOf(node) === 'event';
     const isRead = !isCalled && !isOfConstant && !isArgument && parent?.type !== 'ObjectExpression';
     return isRead ? (keyOf(node) ?? []) : [];
@@ -257,7 +276,10 @@ function keysWrittenBy({ nodes }: ParsedFunction): readonly (string | undefined)
   });
 }
 
-/** The texts that a function compares with data. A computed text, as of `toUpperCase()`, needn't occur in the data. */
+/**
+ * The string literals that a function compares with data. Comparisons with a computed string, such
+ * as the result of `toUpperCase()`, are left out, because that string needn't occur in the data.
+ */
 function textsComparedBy(parsed: ParsedFunction): readonly string[] {
   const isComputed = (node: SyntaxNode): boolean =>
     node.type === 'ChainExpression'
@@ -272,7 +294,10 @@ function textsComparedBy(parsed: ParsedFunction): readonly string[] {
   });
 }
 
-/** Whether some functions use a text for more than comparisons, or as a key. Then it may be a result of their own. */
+/**
+ * Whether some functions use a string as a key, or outside a comparison. They may then produce the
+ * string themselves.
+ */
 function isMadeBy(functions: readonly ParsedFunction[], text: string): boolean {
   return functions.some(
     (parsed) =>

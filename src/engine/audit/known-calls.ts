@@ -33,9 +33,15 @@ export function* knownCalls(table: ChartTable): Generator<KnownCall> {
   }
 }
 
-/** Gives a function recorded data, and collects the keys that it reads in vain. */
+/**
+ * Passes data to a function through proxies, and collects the keys that the function reads but that
+ * don't exist.
+ */
 export class MissedKeys extends WritableCopies {
-  /** Each path once. It begins with the name of an argument, and ends with the missing key. */
+  /**
+   * The distinct paths of the missing keys. Each begins with the name of an argument, and ends with
+   * the missing key.
+   */
   readonly paths = new Set<KeyPath>();
   readonly #roots: readonly string[] | undefined;
   readonly #recorder = new Recorder(({ path }) => this.paths.add(path), { onlyMisses: true });
@@ -55,21 +61,27 @@ export class MissedKeys extends WritableCopies {
   }
 }
 
-/** Takes a step on recorded data. Undefined if the step throws an error. */
+/** Repeats a step on data that records reads. Undefined if the step throws an error. */
 export type RepeatStep = (
   from: LocalState,
   trigger: Trigger,
   missed: MissedKeys,
 ) => LocalStep | undefined;
 
-/** Prepares to take the steps of a chart again. The stepper of the search must not get to know states with recorded data. */
+/**
+ * Returns a function that repeats the steps of a chart. It uses its own stepper, because the
+ * search's stepper must never cache states that contain recording proxies.
+ */
 export function repeaterOf({ declaration }: ChartTable): RepeatStep {
   const stepper = stepperOf(declaration.chart);
   const own = 'role' in declaration ? stepper.as(declaration.id, declaration) : stepper;
   return (from, trigger, missed) => own.onCopies(from, trigger, missed);
 }
 
-/** Repeats a call on recorded data. The search has made the same call, so an error is due to the recorder, and is ignored. */
+/**
+ * Repeats a call on data that records reads. The same call succeeded in the search, so an error is
+ * caused by the recording proxies, and is ignored.
+ */
 export function callAgain(call: () => unknown): void {
   try {
     call();

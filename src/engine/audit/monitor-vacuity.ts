@@ -28,10 +28,11 @@ import { Spelling } from './spelling.ts';
 import { contextsIn, sentTypes } from './found-values.ts';
 
 /**
- * Finds why a monitor may not have been able to fail: it waits for an observation that no process makes, reads a field that
- * never exists, has a tag that means nothing, or records a history without answers.
+ * Finds why a monitor may not have been able to fail: it waits for an observation that no process
+ * makes, reads a field that never exists, has a tag that means nothing, or records a history
+ * without answers.
  *
- * @param index - That of the monitor, in the tables of a complete search.
+ * @param index - The monitor's index. `stateSlots` must come from a complete search.
  * @throws FaultlineError `FL310` for a name that can never exist.
  *
  * Cost: each distinct step of the monitor once more. There are far fewer of them than states.
@@ -51,12 +52,12 @@ export function absentForMonitor(stateSlots: StateSlots, index: number): readonl
   const unheard = unheardTypes(watched);
   for (const absent of unheard) requirePossibleType(stateSlots.model, `The monitor ${id}`, absent);
   const found = [...unheard, ...absentFields(watched), ...unreadTags(watched)];
-  // A misspelled name explains why there is no answer.
+  // Only report a history without answers if no misspelled name explains it.
   const causes = found.filter(({ kind }) => kind !== 'answer');
   return (causes.length > 0 ? causes : found).map((absent) => ({ ...absent, of: [id] }));
 }
 
-/** A monitor takes steps only on observations. */
+/** A known step of a monitor. Its trigger is always an observation. */
 interface MonitorStep {
   readonly state: number;
   readonly trigger: { readonly kind: 'event'; readonly event: EventData };
@@ -100,7 +101,10 @@ function isRaised({ monitor, steps }: Watched, type: string): boolean {
   return [...parts].some(({ name }) => `.${name.replace(/\[\d+\]$/, '')}`.endsWith(`.on.${type}`));
 }
 
-/** Whether the chart of a process names a type of event. Then the monitor hasn't misspelled it. */
+/**
+ * Whether the chart of some process mentions an event type. If so, the monitor hasn't misspelled
+ * that type.
+ */
 function canEmit({ model }: StateSlots, type: string): boolean {
   return runFunctionsIn(model.processes.map(({ chart }) => chart)).some(
     (code) =>
@@ -119,10 +123,14 @@ function isAlarm({ monitor, repeat }: Watched, type: string): boolean {
   );
 }
 
-/** Takes each step again on recorded data. */
+/**
+ * Finds the fields that a monitor reads but that never exist, by repeating each of its steps on
+ * data that records reads.
+ */
 function absentFields(watched: Watched): readonly Absent[] {
   const { stateSlots, monitor, slot, steps, descriptors, spelling } = watched;
-  // As in XState, the longest wildcard wins. It may read a field that only some of its types have.
+  // As in XState, the longest matching wildcard handles an observation. Observations are grouped by
+  // handler, because a wildcard's handler may read a field that only some of its types have.
   const wildcards = descriptors.toSorted((one, other) => other.length - one.length);
   const ruleFor = ({ type }: EventData) =>
     descriptors.includes(type) ? type : wildcards.find((name) => matchesType(name, type));
@@ -172,7 +180,10 @@ function absentFields(watched: Watched): readonly Absent[] {
 
 type Report = Told<unknown, unknown>;
 
-/** Where it can, it calls only the author's rule, which takes a fraction of the time of a step. */
+/**
+ * Repeats a monitor's step on data that records reads. If the monitor was declared by rules, it
+ * only calls the user's rule, which is much faster than a whole step.
+ */
 function repeatStep(
   { monitor, repeat }: Watched,
   { state: index, trigger }: MonitorStep,
@@ -192,7 +203,10 @@ function repeatStep(
   if (report !== undefined) reports.push(report);
 }
 
-/** Without answers, every history is linearizable. With some, the sequential object may read a field that never exists. */
+/**
+ * Audits a `linearizable` monitor. It reports a history without answers, which is trivially
+ * linearizable, or else the nonexistent fields that the sequential object reads.
+ */
 function absentInHistory(
   watched: Watched,
   { object, table }: HistoryRules,
@@ -223,7 +237,11 @@ function absentInHistory(
   });
 }
 
-/** @throws FaultlineError `FL310` if the field can never exist. */
+/**
+ * Turns a key that a monitor reads but that never exists into a finding.
+ *
+ * @throws FaultlineError `FL310` if the field can never exist.
+ */
 function absentField(
   { stateSlots, monitor, spelling }: Watched,
   absent: AbsentKey | undefined,
@@ -239,7 +257,10 @@ function absentField(
   return [{ kind: 'field', name, nearest }];
 }
 
-/** The tags that look like `violation` or `hot`. Of a monitor without `violation`, all tags that no property reads. */
+/**
+ * The tags of a monitor that no property reads and that look like a misspelled `violation` or
+ * `hot`. If the monitor has no `violation` tag, all tags that no property reads.
+ */
 function unreadTags({ stateSlots, monitor, slot }: Watched): readonly Absent[] {
   const { tags } = monitor.vocabulary;
   const read = stateSlots.queries

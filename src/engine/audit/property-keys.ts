@@ -12,28 +12,35 @@ import { canBeInValue } from './written-keys.ts';
 
 /** A key that a property has asked for, and that no context has had so far. */
 interface Wanted {
-  /** From the context to the key. */
+  /** The path from the context to the key. */
   readonly path: KeyPath;
-  /** Whether it is reported even if it doesn't look misspelled. */
+  /** Whether the key is reported even if it doesn't look misspelled. */
   readonly isRequired: boolean;
-  /** The roles and monitors that were asked. It is enough if one of them has the key. */
+  /**
+   * The roles and monitors from which the property reads the key. It is enough if one of them has
+   * it.
+   */
   readonly of: Set<string>;
-  /** The keys that exist in its place. */
+  /** The keys that do exist in the records from which the key is read. */
   readonly known: Set<string>;
-  /** The fewest keys that a record in its place has had. Zero for a Map. */
+  /** The fewest keys that any of the records from which the key is read has had. Zero for a Map. */
   fewest: number;
 }
 
-/** Each key takes a look at all contexts, and a property can compute any number of keys. */
+/**
+ * The maximum number of missing keys to track. Each needs a pass over all contexts, and a property
+ * can compute any number of keys.
+ */
 const wantedMax = 20;
 
 /**
- * Finds the keys that one property reads and that no context ever has. Tell it first what the property reads, and then all
- * contexts. It needs no tables, so it also serves runs of programs.
+ * Finds the keys that one property reads and that no context ever has. First pass it what the
+ * property reads, and then all contexts. It needs no tables of a search, so it also works for runs
+ * of programs.
  *
- * A key that is read from the context itself is always reported. A key inside a value, and one that is only tested with
- * `in`, is reported only if it looks misspelled (see {@link Spelling}), or if the property spells it out, and no
- * chart can put it into a record that is never empty.
+ * A key that is read from the context itself is always reported. A key inside a value, or one that
+ * is only tested with `in`, is reported in two cases. It looks misspelled (see {@link Spelling}),
+ * or it is a literal key that no chart can add to a record that is never empty.
  */
 export class PropertyKeys {
   readonly #model: Model;
@@ -50,10 +57,12 @@ export class PropertyKeys {
   }
 
   /**
-   * Calls the property on recorded views, and notes the keys that it misses.
+   * Calls the property on views that record reads, and collects the keys that it reads but that
+   * don't exist.
    *
    * @param call - Must pass each view through `watch`.
-   * @param ownerOf - The role or monitor for an id, or the name of a list of messages. Undefined if its contexts won't be shown.
+   * @param ownerOf - Returns the role or monitor for an id, or the name of a list of messages. It
+   * returns undefined for an id whose contexts won't be passed to `see`.
    * @returns The number of values that the property has read.
    */
   record(
@@ -87,11 +96,12 @@ export class PropertyKeys {
   /** Notes that the property asks the contexts of a role or a monitor for a key. */
   add(owner: string, path: KeyPath, isRequired: boolean): void {
     const name = path.at(-1)!;
-    // A context can be a record with an entry for some of the processes.
+    // A missing process ID isn't a mistake: a context can be a record with entries for only some of
+    // the processes.
     if (this.#model.processes.some(({ id }) => id === name)) return;
     const isNamed = isRequired || isCount(name) || this.#isField(name);
     if (!isNamed && !this.#spelling.isSuspect(name)) return;
-    // One key stands for all that differ in their numbers.
+    // Keys that differ only in their numbers, such as `seat:1` and `seat:2`, are tracked as one.
     const text = isRequired ? pathText(path) : unnumbered(pathText(path));
     if (!isRequired && !this.#wanted.has(text) && this.#wanted.size >= wantedMax) return;
     const make = (): Wanted => ({
@@ -104,7 +114,10 @@ export class PropertyKeys {
     this.#wanted.getOrInsertComputed(text, make).of.add(owner);
   }
 
-  /** Forgets the keys that one of these contexts has. It asks for the contexts only while a key is missing. */
+  /**
+   * Removes the missing keys that one of these contexts has. It only calls `contexts` while some
+   * key is still missing.
+   */
   see(owner: string, contexts: () => Iterable<unknown>): void {
     for (const [text, wanted] of this.#wanted) {
       if (!wanted.of.has(owner)) continue;
@@ -115,7 +128,10 @@ export class PropertyKeys {
     }
   }
 
-  /** Whether the words of more data could still excuse a missing key. */
+  /**
+   * Whether some missing key is only suspected of being misspelled, so that more data could still
+   * show that its words are correct.
+   */
   get needsWords(): boolean {
     return [...this.#wanted.values()].some(({ isRequired }) => !isRequired);
   }
@@ -158,7 +174,10 @@ export class PropertyKeys {
     }
   }
 
-  /** Whether the property spells out a field that no chart can give to a record. A record that can be empty is a table. */
+  /**
+   * Whether the property reads a literal key that no chart can add to a record. Records that can be
+   * empty count as tables, and are exempt.
+   */
   #isUnknownField({ path, known, fewest }: Wanted): boolean {
     const name = path.at(-1)!;
     if (fewest === 0 || known.size === 0 || isCount(name) || !this.#isField(name)) return false;
@@ -167,19 +186,26 @@ export class PropertyKeys {
 
   #meant(name: string, known: readonly string[]): string | undefined {
     if (!isCount(name)) return this.#spelling.meant(name, known);
-    // Helpers for any kind of collection try both.
+    // Don't report code that reads both `length` and `size`, as a helper for any kind of collection
+    // does.
     const other = known.length === 1 ? known.find(isCount) : undefined;
     return other !== undefined && this.#isField(name) && !this.#isField(other) ? other : undefined;
   }
 }
 
-/** Calls the functions of a property that a live run judges, with the view of a state, or those before and after a step. */
+/**
+ * Calls a property's functions for a run of live processes. `views` has the view of one state, or
+ * the views before and after a step.
+ */
 export function callWithViews(property: Property, [first, second]: readonly View[]): void {
   if ('holds' in property) property.holds(first!, second!);
   if ('where' in property) for (const holds of Object.values(property.where)) holds(first!);
 }
 
-/** Lists have a length, and Sets and Maps have a size. */
+/**
+ * Whether a key is the item count of a collection: `length` for a list, or `size` for a Set or a
+ * Map.
+ */
 function isCount(name: string): boolean {
   return name === 'length' || name === 'size';
 }

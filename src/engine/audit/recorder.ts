@@ -6,10 +6,15 @@ export type KeyPath = readonly (string | null)[];
 
 /** A value that a function has asked for. */
 export interface RecordedRead {
-  /** One recorder gives the same array for the same path. */
+  /**
+   * The keys that lead to the value. A recorder always returns the same array for the same path.
+   */
   readonly path: KeyPath;
   readonly value: unknown;
-  /** False if the key didn't exist. Without types, such a key is just undefined. */
+  /**
+   * False if the key didn't exist. In code without type checks, such a read silently gives
+   * undefined.
+   */
   readonly found: boolean;
   /** `get` reads the value, `has` only tests for its key, and `list` lists the keys of the value, as `Object.keys` does. */
   readonly how: 'get' | 'has' | 'list';
@@ -59,7 +64,7 @@ export class Recorder {
    */
   watchView(view: View): View {
     const watched = this.#methods(view, this.#top, {
-      // The test has to get watched processes.
+      // Implement `count` with `all`, so that its test gets processes that record reads.
       count: ((role, test) => watched.all(role).filter(test).length) satisfies View['count'],
     }) as View;
     return watched;
@@ -95,7 +100,8 @@ export class Recorder {
     let wrapper = wrappers.get(value);
     if (wrapper === undefined) {
       wrappers.set(value, (wrapper = this.#wrapper(value, place)));
-      // In V8, `clear()` links the old table to the next one, so that all wrappers would outlive the young generation.
+      // Replace the Map instead of clearing it. In V8, `clear()` links the old table to the new
+      // one, so all wrappers would outlive the young generation.
       if (place.wrappers.size > wrappersMax) place.wrappers = new Map();
     }
     return wrapper;
@@ -106,7 +112,7 @@ export class Recorder {
       return new Proxy({}, new Forwarding(data, (place.traps ??= this.#trapsAt(place))));
     const items = place.child(null);
     const item = (part: unknown) => this.#data(part, items);
-    // Lists have a length, and Sets and Maps have a size.
+    // Detect a read of `size` from a list, or of `length` from a Set or a Map.
     const lacking = (copy: object, key: 'length' | 'size') =>
       Object.defineProperty(
         copy,
@@ -158,7 +164,7 @@ export class Recorder {
 const copyMark = Symbol('copy');
 let areCopiesMarked = false;
 
-/** During a call, marks each copy of a watched record, such as `{ ...event }`. */
+/** Runs `call`, and marks each copy that it makes of a watched record, such as `{ ...event }`. */
 export function markingCopies(call: () => void): void {
   areCopiesMarked = true;
   try {
@@ -173,14 +179,20 @@ export function isMarkedCopy(value: unknown): value is object {
   return isObject(value) && Object.hasOwn(value, copyMark);
 }
 
-/** Consecutive states share most of their data, so a place keeps this many recent wrappers. */
+/**
+ * The number of recent wrappers that are cached for each path. Consecutive states share most of
+ * their data, so these are often reused.
+ */
 const wrappersMax = 200;
 
-/** The end of a path. */
+/**
+ * A node in the tree of the paths that have been read, with the wrappers for the values at that
+ * path.
+ */
 class Place {
   readonly path: KeyPath;
   wrappers = new Map<object, unknown>();
-  /** All wrappers of a place share these, so that a new one is cheap. */
+  /** The proxy traps that all wrappers at this path share, so that a new wrapper is cheap. */
   traps: Traps | undefined;
   readonly lacks: { length?: PropertyDescriptor; size?: PropertyDescriptor } = {};
   readonly #children = new Map<string | null, Place>();
@@ -196,7 +208,10 @@ class Place {
   }
 }
 
-/** What happens when a key of an object is read, when a test misses or finds it, and when all keys are listed. */
+/**
+ * The callbacks of a recording proxy: for reading a key, for an `in` test that fails or succeeds,
+ * and for listing all keys.
+ */
 interface Traps {
   readonly get: (original: object, key: string) => unknown;
   readonly miss?: (key: string) => void;

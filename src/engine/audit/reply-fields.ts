@@ -18,7 +18,7 @@ export interface AbsentReplyField {
   readonly server: string;
   /** The type of the replies. */
   readonly reply: string;
-  /** With its path: `paths[].sequence`. */
+  /** The name of the field, with its path: `paths[].sequence`. */
   readonly name: string;
   /** The most similar field that the replies have. */
   readonly nearest: string | null;
@@ -27,10 +27,12 @@ export interface AbsentReplyField {
 }
 
 /**
- * Finds the fields that charts read in vain in the replies and notifications of ready-made servers. Without types, such a
- * field is just undefined, so a guard is false and the search skips all that lies behind it.
+ * Finds the fields that charts read from the replies and notifications of ready-made servers, but
+ * that these never have. Without type checks, such a field is just undefined, so a guard is false
+ * and the search misses every state behind that guard.
  *
- * @param isExplored - Whether the search is complete. If not, fields that a later reply may have are left out.
+ * @param isExplored - Whether the search is complete. If not, fields that a later reply may have
+ * are left out.
  *
  * Cost: each distinct local step on a server's message once more. Nothing without servers.
  */
@@ -71,7 +73,10 @@ export function findAbsentReplyFields(
   });
 }
 
-/** The fields that a request or an option has to ask for: see `docs/reference/servers.md`. */
+/**
+ * The reply fields that a server only sends if a request or an option asks for them: see
+ * `docs/reference/servers.md`.
+ */
 const optionalFields = ['call', 'fields', 'version', 'czxid', 'mzxid', 'ephemeralOwner'];
 
 /** The fields whose presence or contents can differ between two replies of one type. */
@@ -84,7 +89,9 @@ interface Replies {
   readonly events: readonly object[];
 }
 
-/** For each message of a server, those of its type. */
+/**
+ * Maps each message of a server to the group of all messages with the same type and server role.
+ */
 function repliesIn({ messageTable, model }: StateSlots): ReadonlyMap<object, Replies> {
   const sent = messageTable.messages.flatMap(({ event, from }) => {
     const { role, server } = model.processes[from]!;
@@ -99,7 +106,10 @@ function repliesIn({ messageTable, model }: StateSlots): ReadonlyMap<object, Rep
   return replies;
 }
 
-/** Takes each step on a reply again, with a recorded event. */
+/**
+ * Repeats each step that handles a server's reply, and collects the missing keys that it reads from
+ * the event.
+ */
 function repeatSteps(
   receivers: readonly ProcessTable[],
   replies: ReadonlyMap<object, Replies>,
@@ -135,8 +145,9 @@ function eventsTo(
 type Chart = ProcessDeclaration['chart'];
 
 /**
- * Whether a field is spelled out in code that runs for one type of event, but for none of the types that have the field.
- * Shared code, such as the guard of a wildcard, may well read a field that only some of its events have.
+ * Whether a field is read by name in code that handles the event `type`, but none of the types that
+ * have the field (`owners`). Shared code, such as the guard of a wildcard, may well read a field
+ * that only some of its events have.
  */
 function isInOwnCode(chart: Chart, field: string, type: string, owners: readonly string[]) {
   const shared = new Set(owners.flatMap((owner) => functionsFor(chart, owner)));

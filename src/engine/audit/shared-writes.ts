@@ -1,6 +1,7 @@
 /**
- * Finds a variable outside the charts through which one function passes data to another. Such a variable is part of no state.
- * A cache doesn't count, because the function that reads it also fills it.
+ * Finds a variable outside the charts through which one function passes data to another. Such a
+ * variable isn't part of the state that a search explores. A cache doesn't count, because the
+ * function that reads it also fills it.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { isObject } from '../../protocol/records.ts';
@@ -21,7 +22,7 @@ export function requireNoSharedWrite(
   writers: readonly object[],
   readers: () => readonly object[],
 ): void {
-  // A package, such as a logger, may keep a state that changes no result.
+  // Ignore writes in packages. A logger, for example, may keep state that affects no result.
   const writes = writers
     .filter((code) => writesOf(code).length > 0 && !isInPackage(code))
     .flatMap(writesOf);
@@ -54,7 +55,7 @@ function usesOf(code: object): readonly Use[] {
     const isWrite =
       writeTo(parseFunction(code)!, node) !== undefined ||
       (isCollection && ['add', 'set', 'delete', 'clear'].includes(keyOf(node)!));
-    // A method uses its object.
+    // Calling a method counts as a use of its object.
     return typeof value === 'function' && node.type === 'MemberExpression'
       ? { name: dottedName(node.object), value: owner, owner: undefined, isWrite }
       : { name: dottedName(node), value, owner, isWrite };

@@ -10,10 +10,11 @@ import { expressionsOf } from '../../protocol/send.ts';
 import { callAgain } from './known-calls.ts';
 
 /**
- * Tells a misspelled key from one that just doesn't occur. In a record whose keys come and go, most missing keys are right:
- * `locks['job:3']`, `votes[id]`, or a field that only a mutation sets. A key counts as misspelled only if it has a word that
- * occurs nowhere in the protocol's data and charts, and a key in the same place has nearly that word. So does a key that is
- * only written in another style: `userId` for `user_id`.
+ * Distinguishes a misspelled key from one that just doesn't occur. In a record whose keys vary,
+ * most missing keys are correct: `locks['job:3']`, `votes[id]`, or a field that only a mutation
+ * sets. A key only counts as misspelled if it contains a word that occurs nowhere in the protocol's
+ * data and charts, and an existing key of the same record has a very similar word. A key that only
+ * differs in style also counts: `userId` for `user_id`.
  */
 export class Spelling {
   readonly #model: Model;
@@ -24,12 +25,13 @@ export class Spelling {
   readonly #data: () => unknown;
   #dataNames: ReadonlySet<string> | undefined;
   #knowsAllCharts = false;
-  /** What hasn't been searched for words yet, the cheapest first. */
+  /** The data and declarations that haven't been searched for words yet, cheapest first. */
   readonly #sources: (() => unknown)[];
 
   /**
-   * @param data - Returns the data whose words are right, besides the model's declarations.
-   * @param code - More declarations whose words are right.
+   * @param data - Returns data whose words count as correctly spelled, in addition to those in the
+   * model's declarations.
+   * @param code - More declarations whose words count as correctly spelled.
    */
   constructor(model: Model, data: () => unknown = () => [], code?: unknown) {
     const { processes, parameters, protocol } = model;
@@ -42,7 +44,10 @@ export class Spelling {
     ];
   }
 
-  /** For the tables of a search or a walk, which have numbered each text in any state. */
+  /**
+   * Creates a `Spelling` from the tables of a search or a random walk, which contain every string
+   * of every state.
+   */
   static of({ model, processes, monitors, messageTable }: StateSlots, code?: unknown): Spelling {
     const tables = new Set([...processes, ...monitors].map(({ states }) => states.values));
     const data = () => [
@@ -54,7 +59,7 @@ export class Spelling {
     return new Spelling(model, data, code);
   }
 
-  /** Accepts the words in more data. */
+  /** Adds the words in `data` to those that count as correctly spelled. */
   learn(data: unknown): void {
     for (const text of textsIn(data)) {
       for (const word of wordsOf(text)) this.#words.add(word);
@@ -63,7 +68,10 @@ export class Spelling {
     }
   }
 
-  /** Whether a name is a key or a text in the data, which is the quickest to tell. */
+  /**
+   * Whether a name occurs as a key or a string in the data. This is the fastest test, because it
+   * skips the code.
+   */
   isInData(name: string): boolean {
     this.#dataNames ??= new Set([...textsIn(this.#data())].map(unnumbered));
     return this.#dataNames.has(unnumbered(name));
@@ -81,7 +89,10 @@ export class Spelling {
     return this.#mentions(name);
   }
 
-  /** Whether a key may be a mistake. Ask this first: it saves a look at all contexts. */
+  /**
+   * Whether a key may be misspelled. Call this first, because a negative result saves a pass over
+   * all contexts.
+   */
   isSuspect(key: string): boolean {
     if (!/\p{L}/u.test(key)) return false;
     const hasOtherStyle = () => [...this.#names].some((name) => isOtherStyle(key, name));
@@ -91,19 +102,25 @@ export class Spelling {
     );
   }
 
-  /** Whether a name occurs in this model. That is much quicker to tell than {@link knowsName}. */
+  /**
+   * Whether a name occurs in this model. This is much faster than {@link knowsName}, which covers
+   * all parameters and mutations.
+   */
   #mentions(name: string): boolean {
     for (const source of this.#sources.splice(0)) this.learn(source());
     return this.#names.has(unnumbered(name));
   }
 
-  /** Making the charts for all parameters and mutations can take 100 ms. */
+  /**
+   * Adds the words of the charts for all parameters and mutations. Building these charts can take
+   * 100 ms.
+   */
   #learnAllCharts(): void {
     if (!this.#knowsAllCharts) callAgain(() => this.learn([...chartsEver(this.#model.protocol)]));
     this.#knowsAllCharts = true;
   }
 
-  /** The words of a key that occur nowhere. */
+  /** The words of a key that occur nowhere in the model's data or code. */
   unknownWords(key: string): readonly string[] {
     return wordsOf(key).filter((word) => {
       while (!this.#words.has(word) && this.#sources.length > 0)
@@ -115,7 +132,7 @@ export class Spelling {
   /**
    * The key that was probably meant, or undefined if the key isn't misspelled.
    *
-   * @param known - The keys that exist in its place.
+   * @param known - The keys that do exist in the same record.
    */
   meant(key: string, known: readonly string[]): string | undefined {
     const restyled = known.find((one) => isOtherStyle(key, one));
@@ -131,7 +148,10 @@ export class Spelling {
   }
 }
 
-/** Whether a name is a typing mistake for another. Another first letter makes another word: `get` and `set`, `nack` and `ack`. */
+/**
+ * Whether a name is a typo for another. Names with different first letters count as different
+ * words: `get` and `set`, `nack` and `ack`.
+ */
 export function isMisspelling(name: string, meant: string): boolean {
   return isOtherStyle(name, meant) || (name.startsWith(meant.charAt(0)) && isSlip(name, meant));
 }
@@ -166,15 +186,18 @@ export function mayChange(chart: AnyStateMachine, key: string, value: unknown): 
   return containsChange([chart.config, chart.implementations.actions]);
 }
 
-/** Runs of three or more letters. Numbers and single letters only count things: `seat:2`, `itemB`. */
+/**
+ * The words in a text: sequences of three or more letters. Numbers and single letters are left out,
+ * because they only enumerate things: `seat:2`, `itemB`.
+ */
 function wordsOf(text: string): readonly string[] {
   return text.replaceAll(/(?<=\p{Ll})\p{Lu}(?!\p{L})/gu, '').match(/\p{L}{3,}/gu) ?? [];
 }
 
-/** A longer text is no key. */
+/** Strings longer than this are assumed not to be keys. */
 const keyLengthMax = 80;
 
-/** A key with one sign for each number, so that `seat:1` and `seat:2` are the same. */
+/** A key with each number replaced by `#`, so that `seat:1` and `seat:2` are the same. */
 export function unnumbered(key: string): string {
   return key.replaceAll(/\d+/g, '#');
 }
@@ -196,7 +219,10 @@ function textsIn(data: unknown, texts = new Set<string>(), seen = new Set<unknow
   return texts;
 }
 
-/** What a piece of a declaration consists of. A function consists of its text, and of the data that it carries. */
+/**
+ * The direct parts of a value in a declaration, for a recursive search. The parts of a function are
+ * its source text and the data that is attached to it.
+ */
 function declaredParts(data: unknown): Iterable<unknown> {
   if (typeof data === 'function')
     return [sourceText(data), expressionsOf(data), Object.values(data)];

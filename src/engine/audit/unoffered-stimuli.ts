@@ -18,9 +18,9 @@ import { Spelling } from './spelling.ts';
 export interface UnofferedStimuli {
   /** The name of the role. */
   readonly role: string;
-  /** Whether it has returned any event. */
+  /** Whether the role's `stimuli` function has ever returned an event. */
   readonly hasOffered: boolean;
-  /** The keys that it reads and that never exist. */
+  /** The keys that the function reads but that never exist. */
   readonly missing: readonly MissingKey[];
 }
 
@@ -28,7 +28,7 @@ export interface UnofferedStimuli {
 interface MissingKey {
   /** Where the function looks for the key. */
   readonly of: 'context' | 'argument';
-  /** With its path: `disk.term`. */
+  /** The name of the key, with its path: `disk.term`. */
   readonly name: string;
   /** A similar key that exists. */
   readonly nearest: string | null;
@@ -46,7 +46,7 @@ export function findUnofferedStimuli(
   stateSlots: StateSlots,
   refuses = false,
 ): readonly UnofferedStimuli[] {
-  // Both the audit and the coverage ask.
+  // Cache the result, because both the audit and the coverage report ask for it.
   const counts = stateSlots.processes
     .map(({ localCount, stimuli }) => `${localCount} ${stimuli.length}`)
     .join();
@@ -148,7 +148,10 @@ const statesInFull = 2 ** 14;
 /** The size of each part of the sample. */
 const sampleSize = 2 ** 12;
 
-/** The states in which the function was called. Of many, a sample: the first with each list of stimuli, and some from all over the search. */
+/**
+ * The states in which to call a role's `stimuli` function again. If there are many, a sample: the
+ * first state with each list of stimuli, and others spread over the whole search.
+ */
 function statesToRead({ states, steps, declaration }: ProcessTable): readonly number[] {
   if (declaration.chooseStimuli === undefined) return [];
   const stride = states.count <= statesInFull ? 1 : Math.ceil(states.count / sampleSize);
@@ -158,7 +161,7 @@ function statesToRead({ states, steps, declaration }: ProcessTable): readonly nu
     if (!steps.hasStimuli(state)) continue;
     const isNovel =
       lists.size < sampleSize && lists.size < lists.add(steps.listNumberIn(state)).size;
-    // Every nth state could line up with a period of the model.
+    // Sample by hash, because taking every nth state could line up with a period of the model.
     if (isNovel || mixBits(state) % stride === 0) found.push(state);
   }
   return found;

@@ -14,12 +14,14 @@ import { contextsIn, sentTypes } from './found-values.ts';
 import { absentForMonitor } from './monitor-vacuity.ts';
 
 /**
- * Makes the function that adds to a property's result why it could not have failed: the property or its monitors ask for names that never
- * occur, or all that it reads is constant. It relies on the questions that the property asked during the search, and throws
- * FaultlineError `FL310` for a name that can never exist.
+ * Returns a function that adds signs of vacuity to a property's result: the property or its
+ * monitors use names that never occur, or everything that it reads is constant. That function
+ * relies on the reads that were recorded during the search, and throws FaultlineError `FL310` for a
+ * name that can never exist.
  *
- * Cost: for most properties, a look at the first few values of the slots that they read. At most one look at each value.
- * Source: Beer, Ben-David, Eisner & Rodeh, "Efficient detection of vacuity in temporal model checking", 2001.
+ * Cost: for most properties, a look at the first few values of the slots that they read. At most
+ * one look at each value. Source: Beer, Ben-David, Eisner & Rodeh, "Efficient detection of vacuity
+ * in temporal model checking", 2001.
  */
 export function vacuityTest(
   stateSlots: StateSlots,
@@ -61,7 +63,10 @@ function questionsOf({ queries }: StateSlots, property: string): readonly SlotQu
     .flatMap(({ asked }) => [...asked.values()]);
 }
 
-/** For each name of one kind that the questions ask for, the slots. */
+/**
+ * For each name of one kind that a property reads, such as a context key, the slots from which it
+ * is read.
+ */
 function slotsByName(questions: readonly SlotQuestion[], kind: QuestionSubject['kind']) {
   const slots = new Map<string | undefined, Set<number>>();
   for (const { subject, slot } of questions) {
@@ -71,7 +76,10 @@ function slotsByName(questions: readonly SlotQuestion[], kind: QuestionSubject['
   return slots;
 }
 
-/** The keys that none of the roles and monitors that were asked for them ever has, in their contexts or inside a value. */
+/**
+ * The keys that a property reads from contexts, or from values inside them, and that none of these
+ * roles and monitors ever has.
+ */
 function missingKeys(
   stateSlots: StateSlots,
   property: string,
@@ -94,7 +102,8 @@ function missingKeys(
   const queries = stateSlots.queries.filter(({ name }) => name === property);
   const callAll = () => {
     for (const query of queries) {
-      // The known calls are only those that have read objects.
+      // Repeat one evaluation first, because `knownCalls` only has the evaluations that read
+      // objects.
       let reads = keys.record((wrap) => query.repeatCall({ wrap }), ownerOf);
       for (const call of query.knownCalls()) {
         if ((reads += keys.record((wrap) => call({ wrap }), ownerOf)) > readsMax / queries.length)
@@ -118,7 +127,10 @@ function missingKeys(
   return keys.list().map((one) => (messages.has(one.of[0]!) ? { ...one, isMessage: true } : one));
 }
 
-/** All messages that were sent, by the names under which a recorded view lists them. */
+/**
+ * All messages that were sent, keyed by the path under which a `Recorder` reports their list:
+ * `messages` or `inFlight(type)`.
+ */
 function messageLists({ messageTable }: StateSlots): ReadonlyMap<string, readonly unknown[]> {
   const all = messageTable.data as readonly { readonly type: string }[];
   const byType = Map.groupBy(all, ({ type }) => `inFlight(${type})`);
@@ -140,13 +152,15 @@ function mayComeLater({ processes, monitors }: StateSlots, absent: AbsentName): 
   if (kind === 'key')
     return isInCharts([...processes, ...monitors].filter(({ owner }) => of.includes(owner)));
   if (isMessage === true || (kind !== 'message' && kind !== 'observation')) return false;
-  // Helpers, whose code is unknown, send many types.
+  // A helper whose code can't be read may send this type, so only a likely misspelling rules that
+  // out.
   return closest === null || nearest(name, [closest]) === undefined || isInCharts(processes);
 }
 
 /**
- * The types of messages that no process sends. If a chart has a transition for one, it isn't misspelled, and coverage
- * reports it. Then it counts only if nothing else that the property reads changes.
+ * The message types that a property reads but that no process sends. A type for which some chart
+ * has a transition isn't misspelled, and coverage reports it. Such a type is only listed if
+ * everything else that the property reads is constant.
  */
 function missingTypes(
   stateSlots: StateSlots,
@@ -168,8 +182,8 @@ function missingTypes(
 }
 
 /**
- * The values of contexts that the questions ask for. States of charts aren't listed: that a state is never entered is what
- * many invariants say, and coverage reports it.
+ * The context values that a property reads. Chart states aren't listed: many invariants assert that
+ * a state is never entered, and coverage reports such states.
  */
 function constantsOf(stateSlots: StateSlots, questions: readonly SlotQuestion[]): ConstantValue[] {
   const data = questions.filter(({ subject }) => subject?.kind === 'context');
@@ -183,7 +197,10 @@ function constantsOf(stateSlots: StateSlots, questions: readonly SlotQuestion[])
   return [...found.values()];
 }
 
-/** Takes the questions in turn, because one of them usually gets a second answer early. */
+/**
+ * Whether each of a property's reads gives the same value in all states. It goes through the reads
+ * in turn, because one of them usually has a second value early on.
+ */
 function haveOneAnswer({ tables }: StateSlots, questions: readonly SlotQuestion[]): boolean {
   let open = questions.map((question) => {
     return { ...question, first: question.answerFor(0), seen: new Set<number>() };

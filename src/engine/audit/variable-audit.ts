@@ -7,11 +7,11 @@ import type { Model } from '../../protocol/model.ts';
  * all processes share them, and they aren't part of any state. Reading them needs Node: see `testing/closures/shared-variables.ts`.
  */
 export interface VariableAudit {
-  /** Notes the variables before a model is searched. */
+  /** Records the values of the variables before a model is searched. */
   begin(model: Model): VariableWatch;
 }
 
-/** The watch over one search. */
+/** Watches the variables outside the charts during one search. */
 export interface VariableWatch {
   /**
    * Compares the variables with those before the search.
@@ -27,7 +27,10 @@ export interface VariableWatch {
 /** What a search or a walk has visited. A `SearchResult` has these fields. */
 export interface WatchedSearch
   extends Pick<SearchResult, 'model' | 'distinctStates'>, Partial<Pick<SearchResult, 'ending'>> {
-  /** Whether these were random runs. If a variable has changed, the audit repeats their steps. It repeats a search itself. */
+  /**
+   * Whether the states come from random runs. If a variable has changed, the audit repeats the
+   * steps of these runs. Otherwise it runs the search again.
+   */
   readonly isRandom?: boolean;
   /** The tables of the random runs. */
   readonly stateSlots?: StateSlots | undefined;

@@ -1,8 +1,10 @@
 /**
- * Tells which keys and texts a protocol can write, with any parameters or mutation. It reads the declarations, their helpers and
- * their constants, so it also knows the steps that are never taken. In doubt, a key counts as written.
+ * Determines which keys and strings a protocol can write, with any parameters or mutation. It reads
+ * the declarations, their helpers and their constants, so it also knows the steps that are never
+ * taken. If in doubt, a key counts as written.
  *
- * Cost: up to 100 ms to make all charts, and more to parse them. So ask only about a key that the search hasn't seen.
+ * Cost: up to 100 ms to make all charts, and more to parse them. So ask only about a key that the
+ * search hasn't seen.
  */
 import { memoize } from '../../base/maps.ts';
 import { chartsEver, modelsEver, type Model } from '../../protocol/model.ts';
@@ -25,14 +27,15 @@ import { isMachine } from '../xstate.ts';
 import { callAgain } from './known-calls.ts';
 import { unnumbered, type Spelling } from './spelling.ts';
 
-/** Some keys that are written together. */
+/** The keys of one object that a protocol's code can create. */
 interface Shape {
   /**
-   * A `context` is an initial one or a change of one, an `event` has a `type`, and a `value` is any other object. The keys of `any`
-   * may end up in each of them: they are added to an existing object, or they are texts, which can become computed keys.
+   * A `context` is an initial context or an update of one, an `event` has a `type`, and a `value`
+   * is any other object. The keys of `any` may end up in objects of all these kinds: they are added
+   * to an existing object, or they are strings that can become computed keys.
    */
   readonly kind: 'context' | 'event' | 'value' | 'any';
-  /** Undefined stands for a spread or a computed key. */
+  /** The keys of the object. Undefined stands for a spread or a computed key. */
   readonly keys: readonly (string | undefined)[];
   /** The type of an event, unless it is computed. */
   readonly type?: string | undefined;
@@ -44,7 +47,10 @@ export function canBeInContext(model: Model, key: string, owners: readonly strin
   return shapes.some((shape) => shape.kind !== 'event' && has(shape, key));
 }
 
-/** Whether a message or an observation can have a field. It has one of some types, which may be wildcards. */
+/**
+ * Whether a message or an observation with one of these types can have a field. The types may be
+ * wildcards.
+ */
 export function canBeInEvent(model: Model, key: string, types: readonly string[]): boolean {
   const shapes = shapesOf(model, 'of processes');
   const events = shapes.filter(
@@ -85,7 +91,7 @@ export function canBeType(model: Model, type: string): boolean {
   );
 }
 
-/** Whether a name is a key or a text anywhere. */
+/** Whether a name occurs as a key or a string anywhere in the protocol's code. */
 export function isWritten(model: Model, name: string): boolean {
   return allShapes(model).some((shape) => has(shape, name));
 }
@@ -109,13 +115,18 @@ function allShapes(model: Model): readonly Shape[] {
 
 const knownShapes = memoize((_: Model) => new Map<string, readonly Shape[]>());
 
-/** @param owner - A role, a monitor, or `of processes` for all roles. */
+/**
+ * The objects that the code of a role or a monitor can create.
+ *
+ * @param owner - A role, a monitor, or `of processes` for all roles.
+ */
 function shapesOf(model: Model, owner: string): readonly Shape[] {
   return knownShapes(model).getOrInsertComputed(owner, () => {
     const role = owner === 'of processes' ? undefined : owner;
     const roots: unknown[] = [];
     const add = ({ processes, monitors, parameters }: Model) => {
-      // A chart may store what it gets, and a monitor what it observes.
+      // Include the inputs and stimuli of all processes, because a chart may store what it
+      // receives, and a monitor what it observes.
       const given = processes.map((one) => [one.id, one.inputs, one.stimuli, one.actors]);
       const charts = processes.map((one) => (one.role === (role ?? one.role) ? one.chart : []));
       const own = monitors.filter(({ id }) => id === owner).map((one) => [one.chart, one.input]);
@@ -194,7 +205,9 @@ function shapeAt(
   return text === undefined || isOnlyRead(parsed, node) ? [] : { kind: 'any', keys: [text] };
 }
 
-/** Whether a text is only compared or looked up at this place. */
+/**
+ * Whether a string literal is only compared or used for a lookup, so that it can't become a key.
+ */
 function isOnlyRead(parsed: ParsedFunction, node: SyntaxNode): boolean {
   const parent = parsed.parentOf(node)!;
   const isTested = parent.type === 'BinaryExpression' && parent.operator === 'in';
