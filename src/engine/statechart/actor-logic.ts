@@ -5,17 +5,21 @@ import { checkRestrictions, readyToExplore } from './chart.ts';
 import { isMachine, noSubscription, resultEvents, stopType } from '../xstate.ts';
 
 /**
- * What an actor runs. Promises, observables and callbacks belong to the environment: their own code
- * never runs, and they answer in steps of their own. `events` is an observable of events.
+ * The kind of logic that an actor runs. Promises, observables and callbacks belong to the
+ * environment: a check never runs their code, and each of their results is a separate step.
+ * `events` is an observable of events.
  */
 export type ActorKind = 'machine' | 'reducer' | EnvironmentKind;
 
 /** The kinds of actors that belong to the environment. */
 export type EnvironmentKind = 'promise' | 'observable' | 'events' | 'callback';
 
-/** Logic that is ready to explore. */
+/** Actor logic that has been prepared for a search: see {@link explorable}. */
 export interface ExplorableLogic {
-  /** Whether the code of an actor of the environment, which never runs, sends events to other actors. */
+  /**
+   * Whether the code of a promise, observable or callback sends events to other actors. A check
+   * never runs that code.
+   */
   readonly sendsItself?: boolean;
   readonly kind: ActorKind;
   readonly logic: AnyActorLogic;
@@ -27,11 +31,11 @@ type Transition = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope)
 const known = new WeakMap<AnyActorLogic, ExplorableLogic>();
 
 /**
- * Prepares what an actor runs, so that its actors can be stopped after each step and continued from
- * data. Equal logic gives the same object.
+ * Prepares actor logic so that its actors can be stopped after each step and restored from data.
+ * The same logic always gives the same result.
  *
- * @throws FaultlineError `FL204` for logic that XState's own functions didn't make; any error of
- * {@link checkRestrictions} for a machine.
+ * @throws FaultlineError `FL204` for custom logic that XState's own functions didn't make; any
+ * error of {@link checkRestrictions} for a machine.
  */
 export function explorable(logic: AnyActorLogic): ExplorableLogic {
   const found = known.get(logic) ?? prepared(logic);
@@ -40,7 +44,7 @@ export function explorable(logic: AnyActorLogic): ExplorableLogic {
   return found;
 }
 
-/** What an actor runs. Undefined for logic that a check refuses, with an explanation. */
+/** The kind of some actor logic. Undefined if a check would refuse the logic. */
 export function knownKind(logic: unknown): ActorKind | undefined {
   if (typeof logic !== 'object' || logic === null) return undefined;
   if (isMachine(logic)) return 'machine';
@@ -58,7 +62,8 @@ function prepared(logic: AnyActorLogic): ExplorableLogic {
     return explorableMachine(machine);
   }
   const kind = kindOf(logic);
-  // The input of an environment actor is only read by its own code.
+  // The snapshot leaves out the actor's input, because only the actor's own code reads it, and that
+  // code never runs.
   const getInitialSnapshot = () => restingSnapshot({ status: 'active' });
   const common = { ...logic, restoreSnapshot: (snapshot: unknown) => snapshot };
   if (kind === 'reducer') return { kind, logic: common };
@@ -90,8 +95,9 @@ function sendsToActors(code: unknown): boolean {
 }
 
 /**
- * The logic of the actors of the environment, by kind. Their own code never runs, so all of a kind are the same,
- * even if a chart makes a new one for each actor: `spawn(fromPromise(…))`.
+ * One shared logic for each kind of environment actor, such as promises. Their code never runs, so
+ * all actors of a kind behave the same, even if a chart creates new logic for each one:
+ * `spawn(fromPromise(…))`.
  */
 const ofEnvironment = new Map<string, ExplorableLogic>();
 
@@ -107,19 +113,24 @@ export function explorableMachine(machine: AnyStateMachine): ExplorableLogic {
   return made;
 }
 
-/** The snapshot of an actor that runs no machine, from the parts that are stored. */
+/** Rebuilds the snapshot of an actor that isn't a machine from its stored fields. */
 export function restingSnapshot(stored: Snapshot): Snapshot {
   const none = { output: undefined, error: undefined, context: undefined, input: undefined };
   return { ...none, ...noSubscription, ...stored };
 }
 
-/** A callback receives events without an effect on the protocol. */
+/**
+ * The transition function of a callback actor. It ignores every event except the one that stops it.
+ */
 const callbackTransition: Transition = (snapshot, { type }) =>
   type === stopType ? { ...snapshot, status: 'stopped' } : snapshot;
 
-/** Recognizes logic by its reaction to the events that its own code would send to it. */
+/**
+ * Determines the kind of actor logic by testing how it reacts to XState's internal events, such as
+ * a resolved promise.
+ */
 function kindOf(logic: AnyActorLogic): ActorKind {
-  // Only actors of the environment start something.
+  // Only promises, observables and callbacks have a `start` function.
   if (logic.start === undefined) return 'reducer';
   const value = {};
   const after = (type: string): Snapshot | undefined => {
@@ -131,7 +142,8 @@ function kindOf(logic: AnyActorLogic): ActorKind {
         noScope,
       );
     } catch {
-      // A callback looks for its receivers, which don't exist before it starts.
+      // Callback logic throws here, because it looks up receivers that don't exist before it
+      // starts.
       return undefined;
     }
   };

@@ -38,11 +38,11 @@ import { actorEvents, isOwnType, placesIn, resultEvents, withContext } from '../
 
 /** The process that takes a step, and its chart. */
 export interface ActorRunner {
-  /** Made by `readyToExplore`. */
+  /** The chart, as copied by `readyToExplore`. */
   readonly machine: AnyStateMachine;
   readonly process: string;
   readonly surroundings: DeclaredEnvironment;
-  /** Numbers the next state. */
+  /** The table in which the next state is numbered. */
   readonly values: ValueTable;
 }
 
@@ -52,11 +52,11 @@ export interface ActorReaction {
   /** The events that the root emits and logs, and the plain functions of all actors. */
   readonly executed: readonly (Executable & { readonly chart: AnyStateMachine })[];
   readonly parts: PassedParts;
-  /** See `LocalStep`. */
+  /** For each timer of `next`, its id before the step. Undefined if the step starts it. */
   readonly timersBefore: readonly (string | undefined)[];
-  /** See `LocalStep`. */
+  /** The ids of the timers that the step starts, in order. */
   readonly timersStarted: readonly string[];
-  /** See `LocalStep`. */
+  /** The names of the actors that the step starts and that still exist after it. */
   readonly actorsStarted: readonly string[];
 }
 
@@ -125,7 +125,8 @@ function run(
       return given;
     },
     onRead: (read, index) => {
-      // XState itself reads the snapshots of children. Only those that list several actors show an order.
+      // XState itself reads the snapshots of children. So only count the read if it could reveal an
+      // order: for the root, or for a snapshot with several children.
       const { children = {} } = read as { readonly children?: object };
       if (index === 0 || Object.keys(children).length > 1)
         noteSnapshotRead({ chart: machine, policy });
@@ -158,9 +159,10 @@ function run(
 }
 
 /**
- * The snapshot of an actor whose answers are not part of the state, because no reference to it is stored.
+ * A copy of an actor's snapshot in which reading `output`, `error` or `context` throws. The state
+ * doesn't store these results, because no data refers to the actor.
  *
- * @param refuse - Called when a chart reads an answer.
+ * @param refuse - Called when a chart reads one of these fields.
  */
 function withoutAnswers(
   read: object,
@@ -182,7 +184,7 @@ function notStored(place: Place, { id }: RestingActor, key: string): FaultlineEr
   );
 }
 
-/** The start of the types of events that report a failure. The id of the actor follows. */
+/** The prefix of the event types that report an actor's failure. The actor's id follows it. */
 const failed = actorEvents('').onError;
 
 /** The last failure of an actor that was reported to the root. */
@@ -232,7 +234,7 @@ function take(actors: LiveActors, { tree, trigger, surroundings, standIns }: Tak
   }
 }
 
-/** Lets an actor of the environment answer, as its own code would. */
+/** Delivers a result of a promise, observable or callback, as the actor's own code would. */
 function give(
   actors: LiveActors,
   tree: ActorTree,
@@ -282,14 +284,15 @@ function undeclaredIn(value: unknown): Undeclared | undefined {
 /** Detects whether a chart reads undeclared values. */
 class StandIns {
   readonly #read = new Map<StandIn, Undeclared>();
-  /** The types of the events whose fields are undeclared. */
+  /** For each stub that replaces the fields of an event, the type of that event. */
   readonly #types = new Map<StandIn, string>();
-  /** The stub in each event or snapshot that has one. */
+  /** For each event or snapshot that contains a stub, that stub. */
   readonly #hidden = new Map<object, StandIn>();
 
   /** Replaces an undeclared value in an event by a stub. */
   watch(event: EventObject): EventObject {
-    // Only XState's own events contain answers, and looking into another counts as reading it.
+    // Only XState's own events contain the results of actors. Inspecting any other event would
+    // count as a read by the chart.
     if (!isOwnType(event.type)) return event;
     const { snapshot } = event as EventObject & { readonly snapshot?: unknown };
     if (typeof snapshot !== 'object' || snapshot === null) return this.hide(event);
@@ -300,7 +303,7 @@ class StandIns {
   /**
    * Replaces the undeclared value in an event or a snapshot by a stub.
    *
-   * @param ofContext - Given if the context is undeclared, whatever it is now.
+   * @param ofContext - If given, the context is treated as undeclared, whatever its current value.
    */
   hide<Value extends object>(value: Value, ofContext?: Undeclared): Value {
     const { output, error, context } = value as Readonly<Record<string, unknown>>;
@@ -310,7 +313,10 @@ class StandIns {
     return inContext === undefined ? value : this.#hide(value, 'context', inContext);
   }
 
-  /** An event that a chart can read only by its type. */
+  /**
+   * Wraps an event whose fields aren't declared. A chart may read its type, and any other read is
+   * recorded as an error.
+   */
   event(undeclared: Undeclared, event: EventObject): EventObject {
     const standIn = new StandIn(event.type);
     this.#types.set(standIn, event.type);
@@ -380,7 +386,7 @@ function treeOf({ actors, snapshot, timers }: LocalState): ActorTree {
   return { actors: [root], timers: own };
 }
 
-/** The local state in which the actors rest. */
+/** The local state of a process whose actors have handled all events. */
 function stateOf(
   values: ValueTable,
   chart: AnyStateMachine,
@@ -429,7 +435,8 @@ export function withData(
   const { values, actors: tree } = state;
   if (tree === undefined)
     return new TrialState(state, { chart, policy: surroundings.policy }, change).numbered;
-  // A copy of a mark must be the same object again wherever it refers to the same actor.
+  // Intern the references to actors, so that all references to one actor remain the same object
+  // after copying.
   const marks = unpacker(
     tree.actors.map((_, index) => Object.freeze({ xstate$$type: 1, index })),
     (id) => outsideMark(outsideActor(id)),
@@ -446,10 +453,11 @@ export function withData(
 }
 
 /**
- * The same local state with other data and timers. Unlike {@link withData}, it can tell the actors apart, and change delays.
+ * A local state with changed data and timers. Unlike {@link withData}, it passes the name of each
+ * actor to `change`, and can change delays.
  *
- * @param change - `data` gets each context, output and error with the name of its actor, which is empty for the root. Both
- * functions must keep the references to actors.
+ * @param change - `data` gets each context, output and error with the name of its actor, which is
+ * empty for the root. Both functions must keep the references to actors.
  */
 export function withActorData(
   owner: ChartRun & DeclaredEnvironment,
@@ -475,7 +483,10 @@ export function withActorData(
   return stateOf(values, owner.chart, { actors, timers: running }, owner);
 }
 
-/** The key and the form of a tree: see `LocalState`. */
+/**
+ * The numbers that identify a tree of actors: `key` for its data, and `form` for its exact
+ * representation. See `LocalState`.
+ */
 function numbersOf(
   values: ValueTable,
   { chart, policy }: ChartRun,
@@ -508,7 +519,7 @@ function numbersOf(
 /** A value, and its description for errors. */
 type Named = readonly [value: unknown, where: string];
 
-/** All data in a tree, with what errors call it. */
+/** All data in a tree of actors, each value with a description for error messages. */
 function dataIn(
   chart: AnyStateMachine,
   { actors, timers }: ActorTree,
@@ -581,7 +592,8 @@ function treeText(
       actor.isRunning,
       actor.children,
     ],
-    // Each search has its own copy of the root's chart, and keys must stay comparable.
+    // Leave out the root's logic. Each search has its own copy of that chart, and keys must be
+    // comparable between searches.
     actor.parent < 0 ? '' : typeof src === 'string' ? src : numberOf(logic),
     ...[values.status, Object.keys(values)],
     machineSnapshot && placesText(machineSnapshot, positions),
@@ -604,7 +616,7 @@ function placesText(
 
 let logicCount = 0;
 
-/** A number for logic without a name. */
+/** A unique number for actor logic that has no name. */
 const numberOf = memoize((_: object) => logicCount++);
 
 /** The ids of the timers of a tree, each unique. The root's timers keep the ids of the chart. */
@@ -615,7 +627,8 @@ function timerNames(tree: ActorTree): readonly string[] {
     const machine = tree.actors[source]!.machineSnapshot?.machine as AnyStateMachine | undefined;
     const name = machine === undefined ? sendId : vocabularyOf(machine).timerName({ id: sendId });
     const full = `${name} in ${names[source]!}`;
-    // Timers of different states can have one name, and fairness has to tell them apart.
+    // Append the id, because timers of different states can have the same name, and fairness must
+    // distinguish them.
     return name === sendId ? full : `${full}${timerNameEnd}${sendId}`;
   });
 }

@@ -55,11 +55,13 @@ interface LiveTimer {
   readonly sendId: string;
   readonly event: EventObject;
   readonly delay: number;
-  /** Its index in the tree that was continued; -1 for a timer that was started since. */
+  /**
+   * The timer's index in the tree from which the actors were restored; -1 if it was started since.
+   */
   readonly before: number;
 }
 
-/** The hooks of the owner of live actors. */
+/** The machine and the callbacks with which {@link LiveActors} runs a step. */
 export interface LiveOptions {
   /** The machine of the root, made by `readyToExplore`. */
   readonly machine: AnyStateMachine;
@@ -91,7 +93,10 @@ function parentOf(actor: AnyActor): AnyActor | undefined {
   return parent === undefined || outsideMark(parent) !== undefined ? undefined : parent;
 }
 
-/** Actors that are nested deeper start each other forever. The stack would end soon after. */
+/**
+ * The maximum nesting depth of actors. Deeper nesting is taken as endless recursion, which would
+ * soon overflow the stack.
+ */
 const depthMax = 100;
 
 function depthOf(actor: AnyActor): number {
@@ -114,11 +119,13 @@ export class LiveActors {
   #timers: readonly LiveTimer[] = [];
   #isReviving = false;
   readonly #counts = { microsteps: 0, events: 0 };
-  /** The first error that no actor may handle, because it only exists in the checker. */
+  /**
+   * The first error that only exists in the checker. It ends the step even if an actor handles it.
+   */
   #refusal: { readonly error: unknown; readonly actor: AnyActor } | undefined;
   /** The data with which the step starts: the input, or what the actors stored before. */
   #before: unknown;
-  /** The number of actors that were continued. */
+  /** The number of actors that were restored from the previous state. */
   #continued = 0;
   #sessionReads: SessionReads | undefined;
 
@@ -136,7 +143,7 @@ export class LiveActors {
     return snapshotOf(this.root)!;
   }
 
-  /** See `#refusal`. */
+  /** The first error that ends the step even if an actor handles it: see {@link refuse}. */
   get refusal(): { readonly error: unknown; readonly actor: AnyActor } | undefined {
     return this.#refusal;
   }
@@ -160,7 +167,7 @@ export class LiveActors {
     this.root.start();
   }
 
-  /** Continues actors from where they rested. */
+  /** Restores the actors and timers from the data that the previous step has left. */
   continue({ actors, timers }: ActorTree): void {
     this.#before = [actors.map(({ data }) => data), timers];
     this.#isReviving = true;
@@ -215,12 +222,15 @@ export class LiveActors {
     return { tree, isNew };
   }
 
-  /** The values as the charts read them: see `copies` in {@link LiveOptions}. */
+  /**
+   * The values to pass to a chart: writable copies if `copies` is set in {@link LiveOptions}, and
+   * otherwise the originals.
+   */
   readable<Values extends Readonly<Record<string, unknown>>>(values: Values): Values {
     return this.#options.copies?.read(values) ?? values;
   }
 
-  /** The live actor at an index of the tree that was continued. */
+  /** The live actor at an index of the tree from which the actors were restored. */
   at(index: number): AnyActor {
     return this.#all[index]!;
   }
@@ -250,7 +260,9 @@ export class LiveActors {
     return { ...machineSnapshot, ...values, children: Object.fromEntries(actors) as unknown };
   }
 
-  /** Without a listener, XState would report errors of the root in a timer. */
+  /**
+   * Subscribes to the root's errors. Without a listener, XState would rethrow them from a timer.
+   */
   #listenToRoot(): void {
     this.root.subscribe({ error: () => undefined });
     this.#refuseListeners(this.root);
@@ -277,13 +289,16 @@ export class LiveActors {
   }
 
   #refuseEndless(): never {
-    // `explain` recognizes XState's own words.
+    // Use XState's own message for an infinite loop, which `explain` recognizes.
     const error = new Error(errorTexts.endless.source);
     this.refuse(error);
     throw error;
   }
 
-  /** XState reports an actor before it computes its first snapshot. */
+  /**
+   * Takes control of a new actor. XState reports each actor before it computes the actor's first
+   * snapshot.
+   */
   #adopt(actor: AnyActor): void {
     if (this.#all.length === 0) this.#replaceClock(systemOf(actor));
     (this.#sessionReads ??= new SessionReads(actor)).watch(actor);
@@ -329,8 +344,8 @@ export class LiveActors {
   }
 
   /**
-   * Lets only XState subscribe to an actor, once, for `onSnapshot`. Another listener would be lost
-   * between two steps.
+   * Refuses subscriptions to an actor, because a listener would be lost between two steps. Only
+   * XState's own subscription for `onSnapshot` is allowed.
    */
   #refuseListeners(actor: AnyActor): void {
     const subscribe = actor.subscribe.bind(actor);
@@ -343,7 +358,7 @@ export class LiveActors {
     Object.assign(actor, { subscribe: guarded });
   }
 
-  /** Runs a check of something that an actor does. Its error ends the step. */
+  /** Runs a validation of something that an actor does. If it throws, the error ends the step. */
   #check(actor: AnyActor, check: () => void): void {
     try {
       check();
@@ -353,8 +368,8 @@ export class LiveActors {
   }
 
   /**
-   * The logic of a machine, which reports errors that exist only in the checker. XState would pass
-   * them to the parent, which may handle them.
+   * Wraps a machine's logic to catch errors that only exist in the checker. XState would pass them
+   * to the parent actor, which might handle and so hide them.
    */
   #watched(actor: AnyActor, logic: AnyActorLogic): AnyActorLogic {
     const note = (error: unknown): void => {
@@ -433,7 +448,10 @@ export class LiveActors {
   }
 }
 
-/** Match errors that a program would never see, and XState's errors for mistakes in the chart. */
+/**
+ * Patterns for errors that only occur in the checker, and for XState's errors about mistakes in a
+ * chart.
+ */
 const onlyChecked: readonly RegExp[] = [
   /out of reach|read[- ]?only|not extensible/i,
   errorTexts.missingGuard,
@@ -441,7 +459,7 @@ const onlyChecked: readonly RegExp[] = [
   errorTexts.endless,
 ];
 
-/** The place of a step of one actor, for errors. */
+/** Describes an actor's current step, for error messages. */
 export function placeOf(actor: AnyActor, event: EventObject): Place {
   // `getSnapshot` throws until the first snapshot is complete.
   const snapshot = snapshotOf(actor);
@@ -449,7 +467,7 @@ export function placeOf(actor: AnyActor, event: EventObject): Place {
   return { chart: actor.logic as AnyStateMachine, from, event };
 }
 
-/** Writes actors as data. */
+/** Serializes live actors into an `ActorTree`. */
 class Packer {
   /** The actors, by their index in the tree. */
   readonly order: AnyActor[] = [];
@@ -518,7 +536,7 @@ class Packer {
     const known = this.#marks.get(actor);
     if (known !== undefined) return known.index;
     const parent = parentOf(actor);
-    // Parents come first, so that they exist when their children are continued.
+    // Parents come first, so that they exist when their children are restored.
     if (parent !== undefined) this.#include(parent);
     const index = this.order.push(actor) - 1;
     this.#marks.set(actor, Object.freeze({ xstate$$type: 1, index }));
@@ -528,7 +546,8 @@ class Packer {
   #dataOf(actor: AnyActor): RestingActor['data'] {
     const snapshot = snapshotOf(actor)!;
     for (const child of Object.values<AnyActor | undefined>(snapshot.children ?? {})) {
-      // Nothing can address a finished actor without a name, unless data refers to it.
+      // Leave out a finished child with a generated id. Nothing can address it, unless some data
+      // refers to it.
       if (child !== undefined && (isRunning(child) || isNamed(child))) {
         this.#include(child);
       }
@@ -549,13 +568,16 @@ class Packer {
     );
   }
 
-  /** Replaces references to actors in data. Data without references stays the same object. */
+  /**
+   * Replaces each reference to an actor in some data by an `ActorMark`. Data without references
+   * stays the same object.
+   */
   #pack(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value;
     const outside = outsideMark(value);
     if (outside !== undefined) return outside;
     if (isActor(value)) {
-      // The chart may know an actor that its program has started itself.
+      // The chart may refer to an actor that the surrounding program has started.
       const isOwn = [...this.#all].includes(value);
       const foreign = isOwn ? undefined : this.#policy.outsideActor?.(value.id);
       if (foreign !== undefined) return outsideMark(foreign);
@@ -589,7 +611,8 @@ export function isActor(value: object): value is AnyActor {
 }
 
 /**
- * Makes a function that replaces marks in data by `values`.
+ * Returns a function that replaces each `ActorMark` in some data by the item of `values` at the
+ * mark's index.
  *
  * @param outside - Returns the value for an actor outside the process, by its id.
  */

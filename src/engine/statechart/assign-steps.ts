@@ -17,25 +17,30 @@ interface Assigning {
 type Context = Readonly<Record<string, unknown>>;
 
 /**
- * Takes the transitions that change nothing but the context, in states without `always`.
+ * A fast path for transitions that only change the context, in states without `always`.
  *
- * A model with much data consists of these. They need neither a scope nor a list of effects, so they take a fraction of the
- * time of other `Microsteps`.
+ * Most steps of a data-heavy model are of this kind. They need neither an actor scope nor a list of
+ * effects, so they take a fraction of the time of `Microsteps`.
  */
 export class AssignSteps {
   readonly #machine: AnyStateMachine;
-  /** Null for other transitions. */
+  /**
+   * The assignments of each transition so far. Null for a transition that does more than assign.
+   */
   readonly #known = new Map<AnyTransitionDefinition, Assigning | null>();
   #last:
     | { readonly transition: AnyTransitionDefinition; readonly assigning: Assigning | null }
     | undefined;
 
-  /** @param machine - Its parts must be reported: see `reportParts`. */
+  /** @param machine - A chart on which `reportParts` has been called. */
   constructor(machine: AnyStateMachine) {
     this.#machine = machine;
   }
 
-  /** The step with the transitions that XState has selected. Undefined if XState has to take it. */
+  /**
+   * Computes the step for the transitions that XState has selected. Undefined if the fast path
+   * doesn't apply, so that XState has to take the step.
+   */
   step(runner: Runner, from: LocalState, selected: SelectedTransitions): LocalStep | undefined {
     const context = this.contextAfter(runner, from, selected);
     if (context === undefined) return undefined;
@@ -50,7 +55,7 @@ export class AssignSteps {
     }
   }
 
-  /** The same for those who need only the next context. */
+  /** Like {@link step}, but only returns the next context. */
   contextAfter(
     { self, surroundings }: Runner,
     from: LocalState,
@@ -67,7 +72,7 @@ export class AssignSteps {
         assignAll.bind(undefined, found, before.context as Context, event, self.in(before)),
       );
     } catch {
-      // The whole step knows what to do about an actor or an error.
+      // Fall back to the full step, which knows how to handle an actor or an error.
       return undefined;
     }
   }

@@ -38,19 +38,28 @@ export interface OutlineState {
   readonly exit: readonly string[];
   /** The actors that run while the state is active; left out when there are none. */
   readonly invokes?: readonly OutlineActor[];
-  /** Of the root: the state machines that are named to be spawned; left out when there are none. */
+  /**
+   * Only for the root: the state machines that the chart names and can spawn; left out when there
+   * are none.
+   */
   readonly spawns?: readonly OutlineActor[];
   /** The author's description. */
   readonly description: string | null;
-  /** What a picture shows of the effects; left out when it shows them as they are. */
+  /**
+   * Shorter texts for the entry and exit actions, for pictures; left out when they are the same as
+   * `entry` and `exit`.
+   */
   readonly names?: Pick<OutlineState, 'entry' | 'exit'>;
 }
 
 /** An actor that a chart runs. */
 export interface OutlineActor {
-  /** The name of its logic in the chart; of inline logic its id, if it has one. */
+  /**
+   * The name of the actor's logic in the chart. For inline logic, the id of the invocation, if it
+   * has one.
+   */
   readonly name: string;
-  /** The id of its chart if it is a state machine. */
+  /** The id of the actor's chart, or null if the actor isn't a state machine. */
   readonly chart: string | null;
 }
 
@@ -74,7 +83,10 @@ export interface OutlineArrow {
    */
   readonly reenters: boolean;
   readonly description: string | null;
-  /** What a picture shows of the guard and the effects; left out when it shows them as they are. */
+  /**
+   * Shorter texts for the guard and the effects, for pictures; left out when they are the same as
+   * `guard` and `effects`.
+   */
   readonly names?: Pick<OutlineArrow, 'guard' | 'effects'>;
 }
 
@@ -89,8 +101,9 @@ export function chartOutline(chart: AnyStateMachine): ChartOutline {
 }
 
 /**
- * The same with the code of inline functions: `[context.retries > 3]`. For code that is not minified. Parts with more
- * code than a picture can show also have `names`.
+ * Like {@link chartOutline}, but shows the code of inline functions: `[context.retries > 3]`. Use
+ * it for code that is not minified. States and arrows with more code than a picture can show also
+ * have `names`.
  *
  * @throws FaultlineError `FL211` when an initial state does not exist.
  */
@@ -124,7 +137,7 @@ function outlineState(node: AnyStateNode, read: ReadCode): OutlineState {
   };
   return {
     path: pathOf(node),
-    // That of the root is the machine's id, which XState takes in any type.
+    // The root's key is the machine's id, which XState doesn't require to be a string.
     key: `${key as string | number}`,
     parent: parent === undefined ? null : pathOf(parent),
     kind: kindOf(node),
@@ -261,15 +274,18 @@ function spawnedBy(chart: AnyStateMachine): readonly NamedLogic[] {
 /** A chart, and the names of the charts that run within it. */
 export interface RelatedChart {
   readonly outline: ChartOutline;
-  /** The names of the state machines that it invokes or spawns among all related charts, by their names in its picture. */
+  /**
+   * The state machines that the chart invokes or spawns. Maps the name in the chart's picture to
+   * the machine's name among all related charts.
+   */
   readonly children: ReadonlyMap<string, string>;
 }
 
 /**
- * The outlines of some charts, with their code, and those of the state machines that they invoke or spawn. Each has a
- * name of its own.
+ * The outlines of some charts, and of the state machines that they invoke or spawn. Each gets a
+ * unique name.
  *
- * @param outlineChart - Makes the outline of each.
+ * @param outlineChart - Makes the outline of one chart.
  * @throws FaultlineError `FL211` when an initial state does not exist.
  */
 export function relatedCharts(
@@ -381,7 +397,10 @@ function actorEffectText(
   }
 }
 
-/** The length is left out: it may come from an argument that was generated. */
+/**
+ * The note for a delayed effect. It leaves out the duration, which may come from a generated
+ * argument.
+ */
 function delayNote(delay: unknown): string | undefined {
   return delay === undefined ? undefined : '(delayed)';
 }
@@ -398,7 +417,7 @@ function codeOf(code: unknown, read: ReadCode): CodeText | undefined {
   return typeof code === 'function' ? read(code as (...args: never[]) => unknown) : undefined;
 }
 
-/** `send NEXT to parent`, with as much of it as is known. */
+/** Describes a `sendTo`, such as `send NEXT to parent`. Unknown parts are left out. */
 function sendText(to: unknown, event: unknown, read: ReadCode): string {
   const receiver = actorName(to, read);
   const name = eventName(event, read);
@@ -413,11 +432,11 @@ function actorName(actor: unknown, read: ReadCode): string | undefined {
   return text?.replace(/^context\./, '').replace(/^system\.get\('(.*)'\)$/, '$1');
 }
 
-/** The type of an event; the code for it if the type is not constant. */
+/** The type of an event, or the code that computes it if it isn't constant. */
 function eventName(event: unknown, read: ReadCode): string | undefined {
   const type = isRecord(event) ? event.type : event;
   if (typeof type === 'string') return type;
-  // The code of `send` and `reply` is ours, and tells the reader nothing.
+  // Don't show the code of `send` and `reply`. It is Faultline's own, and tells the reader nothing.
   if (typeof event === 'function' && expressionsOf(event) !== undefined) return undefined;
   const { type: known, text } = codeOf(event, read) ?? {};
   return known ?? (text?.startsWith('{') === true ? undefined : text);
@@ -430,7 +449,7 @@ function chartIdOf(logic: unknown): string | undefined {
   return isIdle ? undefined : String(logic.id);
 }
 
-/** The name of a function; of one without a name its code. */
+/** The name of a function, or its code if it has no name. */
 function functionText(code: unknown, read: ReadCode): string {
   const { name } = code as BuiltIn;
   // JavaScript names an inline function after its key.
@@ -439,7 +458,7 @@ function functionText(code: unknown, read: ReadCode): string {
   return text === '' ? inlineFunction : text;
 }
 
-/** What an outline calls a function that has no name, where it doesn't have its code. */
+/** The text that an outline shows for an anonymous function whose code isn't available. */
 export const inlineFunction = 'a function';
 
 const keysOfCode = new Set(['', 'actions', 'entry', 'exit', 'guard']);
@@ -492,7 +511,10 @@ function valueText(value: unknown): string {
 /** The ways in which XState combines guards. */
 export type Combinator = 'and' | 'or' | 'not';
 
-/** Made on first use: a version of XState without them is refused with a reason before that. */
+/**
+ * Maps XState's functions for `and`, `or` and `not` to these names. It is built on first use, so
+ * that an XState version without them gets a clear error first.
+ */
 let combinators: ReadonlyMap<unknown, Combinator> | undefined;
 
 /** The way in which a guard combines others; undefined when it combines none. */

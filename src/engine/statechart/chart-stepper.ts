@@ -48,17 +48,21 @@ export type TakeStep = (from: LocalState | undefined, trigger: Trigger) => Local
 
 /** A chart prepared for computing local steps. */
 export interface Stepper {
-  /** The table of the states that follow from its starts. */
+  /** The table in which the stepper's states are numbered. */
   readonly values: ValueTable;
   readonly step: TakeStep;
-  /** The same steps without rechecks. Use it when the caller compares the steps with others anyway. */
+  /**
+   * Like `step`, but never repeats a step to test that it is deterministic. Use it when the caller
+   * compares the result with others anyway.
+   */
   readonly once: TakeStep;
   /** Whether a step can't call any of the author's functions. */
   isIdle(from: LocalState, trigger: Trigger): boolean;
   /**
-   * Finds the constants in the result of a step, which only a second computation shows. Makes it rebuildable, if it can.
+   * Computes a step a second time to find the constants in its result, which are the objects that
+   * both computations share. Marks the next state as rebuildable if possible.
    *
-   * @returns The same step. It is computed anew if the form of its result has lacked a constant.
+   * @returns The same step, recomputed if a new constant was found.
    */
   settle(from: LocalState, trigger: Trigger, step: LocalStep): LocalStep;
   /** A step in which the chart reads copies of its data. Undefined if it throws an error, which may be due to the copies. */
@@ -74,7 +78,8 @@ export interface Stepper {
   /**
    * The same chart, run by the process with this id. The chart reads the id as `self.id`.
    *
-   * @param surroundings - The declared actions of the process's environment, and its policy. Default: the strict one.
+   * @param surroundings - The declared actions of the process's environment, and its policy.
+   * Default: the strict policy.
    */
   as(process: string, surroundings?: Partial<DeclaredEnvironment>): Stepper;
 }
@@ -89,7 +94,10 @@ export interface StepperOptions extends RecheckOptions {
   readonly freezesLater?: boolean;
 }
 
-/** Selects the local steps that are computed twice and compared. */
+/**
+ * Selects the local steps that are computed twice and compared, to test that a chart is
+ * deterministic.
+ */
 export interface RecheckOptions {
   /**
    * The number of first steps to recheck, which covers a small model completely. For each event
@@ -120,7 +128,8 @@ export function stepperOf(
   reportParts(machine);
   const transition = splitTransition(machine);
   const prepared: PreparedChart = {
-    // A chart that stores its objects outside of its state would notice new ones.
+    // States can't be rebuilt if the chart stores objects in outer variables, because it would
+    // notice that the rebuilt objects are new.
     mayRebuild: changingVariables([chart]).length === 0,
     freezesLater: freezesLater === true,
     microsteps: new Microsteps(machine, transition),
@@ -155,7 +164,10 @@ interface PreparedChart {
   readonly freezesLater: boolean;
   readonly microsteps: Microsteps;
   readonly assignSteps: AssignSteps;
-  /** Counts a step on an event of this type. Undefined if it isn't computed again. */
+  /**
+   * Counts a step on an event of this type, and returns how to repeat it. Undefined if it isn't
+   * repeated.
+   */
   readonly recheckFor: (type: string) => Recheck | undefined;
 }
 
@@ -163,7 +175,10 @@ interface PreparedChart {
 class StepComputer {
   readonly #runner: Runner;
   readonly #prepared: PreparedChart;
-  /** Whether two computations of a step have differed, and the policy has accepted that. Then each step needs both. */
+  /**
+   * Whether two computations of a step have differed, and the policy has accepted that. Every later
+   * step is then computed twice.
+   */
   #isUnsteady = false;
   #lastSettled: LocalStep | undefined;
 
@@ -277,7 +292,11 @@ class StepComputer {
     }
   }
 
-  /** @param mayReplay - If false, XState takes the whole step. */
+  /**
+   * Computes a step once.
+   *
+   * @param mayReplay - Whether the fast paths may be used. If false, XState takes the whole step.
+   */
   #computed(given: StepInput, mayReplay = true): LocalStep {
     const runner = this.#runner;
     const { machine, surroundings } = runner;
@@ -290,7 +309,8 @@ class StepComputer {
       return step ?? this.#taken(given, selected, microsteps);
     } catch (error) {
       if (error instanceof FaultlineError && error.code === 'FL209') {
-        // Many states may lead to the same loop, so look for it in a fifth of the time from now on.
+        // Many states may lead to the same infinite loop. Lower the limit on microsteps, so that
+        // each later case is detected five times as fast.
         machine.options = { ...machine.options, maxIterations: 1000 };
       }
       return this.#computed(inputAfterWrite(surroundings.policy, given, error), mayReplay);
@@ -307,7 +327,10 @@ class StepComputer {
     );
   }
 
-  /** The step on writable copies, if the chart writes to what it reads although nothing says so. Otherwise undefined. */
+  /**
+   * Detects a write to frozen data that threw no error, by repeating the step on writable copies.
+   * Returns the step on copies if the chart writes, and otherwise undefined.
+   */
   #afterSilentWrite(given: StepInput): LocalStep | undefined {
     const { machine, surroundings } = this.#runner;
     const copies = new WritableCopies();
@@ -321,7 +344,10 @@ class StepComputer {
     }
   }
 
-  /** A step whose result has constants where it differs from that of a second computation. */
+  /**
+   * A step in which each value that differs from a second computation, such as a random id, is
+   * replaced by a fixed value.
+   */
   #steadied(step: LocalStep, other: LocalStep): LocalStep {
     const { machine, surroundings } = this.#runner;
     const again: unknown[] = [];
@@ -334,13 +360,19 @@ class StepComputer {
     return { ...step, next: withData(machine, step.next, steady, surroundings) };
   }
 
-  /** @param again - The objects after the step when the step is computed again. */
+  /**
+   * Registers the constants in a step's result, and marks the next state as rebuildable if
+   * possible.
+   *
+   * @param again - The objects that a second computation of the step has produced.
+   */
   #settled(given: StepInput, step: LocalStep, again: readonly unknown[]): LocalStep {
     const { from, event, input } = given;
     if (step.next === from && step.emissions.length === 0) return step;
     const before = [...(from === undefined ? [] : objectsOfState(from)), event, input];
     const hasNew = noteConstants(before, objectsAfter(step), again).length > 0;
-    // The form of a state includes constants only once they are known, so compute the step again.
+    // A state's `form` only records the constants that are already known, so compute the step again
+    // after finding new ones.
     const result = hasNew ? this.#computed(given) : step;
     result.next.isRebuildable =
       (from?.isRebuildable ?? this.#prepared.mayRebuild) && result.next.isPlain;
@@ -348,7 +380,10 @@ class StepComputer {
   }
 }
 
-/** Whether a field of the context has another object than before, which may be a constant. */
+/**
+ * Whether a field of the context holds a different object than before the step. Such an object may
+ * be a constant.
+ */
 function hasNewObject({ snapshot }: LocalState, from: LocalState): boolean {
   const before = from.snapshot.context as Readonly<Record<string, unknown>> | undefined;
   const context: unknown = snapshot.context;
@@ -358,7 +393,9 @@ function hasNewObject({ snapshot }: LocalState, from: LocalState): boolean {
   return false;
 }
 
-/** Whether a step has an observation, or starts a timer with an event, that may turn out to be a constant. */
+/**
+ * Whether a step emits an observation or starts a timer whose event may turn out to be a constant.
+ */
 function hasNewEvent({ next, emissions }: LocalStep, from: LocalState): boolean {
   return (
     emissions.some(({ event }) => !('to' in event)) ||
@@ -387,7 +424,12 @@ function observedBy({ emissions }: LocalStep): readonly unknown[] {
  */
 type Recheck = 'as before' | 'by XState' | 'on copies';
 
-/** @param isHiding - Whether the chart's code may hide the error of a write. Then each step is computed on copies. */
+/**
+ * Returns a function that chooses which steps are computed again, and how.
+ *
+ * @param isHiding - Whether the chart's code may catch the error of a write to frozen data. Every
+ * step is then repeated on copies.
+ */
 function recheckSampler(
   isHiding: boolean,
   { recheckFirst = firstRechecks, recheckEvery }: RecheckOptions,
@@ -409,7 +451,8 @@ function recheckSampler(
 function requireSame(place: Place, first: LocalStep, second: LocalStep): void {
   if (first === second) return;
   const { chart, event } = place;
-  // The order of keys counts. Emitted events are known to be plain data here.
+  // Compare as JSON, so that the order of keys counts. Emitted events are known to be plain data
+  // here.
   const text = ({ emissions }: LocalStep) =>
     emissions.length > 0 && JSON.stringify(emissions.map((each) => each.event));
   const isSame = text(first) === text(second) && first.taken === second.taken;

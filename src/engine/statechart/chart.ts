@@ -59,7 +59,10 @@ export function vocabularyOf(chart: AnyStateMachine, name = unnamed): Vocabulary
   };
 }
 
-/** Separates the name of a child actor's timer from the rest of its id. It sorts first, so ids sort like names. */
+/**
+ * Separates the name of a child actor's timer from the rest of its id. This character sorts before
+ * all others, so ids sort like names.
+ */
 export const timerNameEnd = '\0';
 
 /** The names of the timers, by id. */
@@ -137,7 +140,8 @@ export const unnamed = '(machine)';
  * asynchronous guards. The options of the author's chart stay unchanged.
  *
  * @param name - The name that errors use for a chart without an id.
- * @param result - What its guards return. By default, the policy of the process decides.
+ * @param result - Decides what the chart's guards return. By default, the policy of the process
+ * decides.
  */
 export function readyToExplore(
   chart: AnyStateMachine,
@@ -200,7 +204,10 @@ export function nodesOf(chart: AnyStateMachine): readonly AnyStateNode[] {
   return nodesBelow(chart.root as AnyStateNode);
 }
 
-/** A state and all states inside it, in document order. Each step of a process with actors needs them. */
+/**
+ * A state and all states inside it, in document order. Cached, because each step of a process with
+ * actors needs the list.
+ */
 export const nodesBelow = memoize((node: AnyStateNode): readonly AnyStateNode[] => [
   node,
   ...childrenOf(node).flatMap((child) => nodesBelow(child)),
@@ -362,7 +369,8 @@ export function inMachine(
 ): AnyMachineSnapshot {
   if (snapshot.machine === machine) return snapshot;
   const { active, history } = placesIn(snapshot);
-  // Not by id: XState doesn't find "app.door.closed" if "app.door" is the id of the machine.
+  // Look the states up by path, not by id: XState doesn't find "app.door.closed" if "app.door" is
+  // the id of the machine.
   const nodesInMachine = (nodes: readonly AnyStateNode[]) =>
     nodes.map(({ path }) =>
       path.reduce((node, key) => node.states[key] as AnyStateNode, machine.root as AnyStateNode),
@@ -439,7 +447,7 @@ export function tickOfDelays(charts: readonly AnyStateMachine[]): number {
   return delays.every(Number.isInteger) ? delays.reduce(greatestCommonDivisor, 0) : NaN;
 }
 
-/** Euclid's algorithm. */
+/** Computes the greatest common divisor with Euclid's algorithm. */
 export function greatestCommonDivisor(one: number, other: number): number {
   return other === 0 ? one : greatestCommonDivisor(other, one % other);
 }

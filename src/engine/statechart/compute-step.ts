@@ -35,8 +35,9 @@ export interface StepInput {
   readonly from: LocalState | undefined;
   readonly event: EventObject;
   /**
-   * Whether the event comes from outside the process. A timer's event may share objects with the context, and `from` lacks
-   * that timer, so its key isn't valid.
+   * Whether the event comes from outside the process, and not from a timer. A timer's event may
+   * share objects with the context. For a timer, `from` also lacks that timer, so `from.key` isn't
+   * valid.
    */
   readonly isFromOutside: boolean;
   readonly input?: unknown;
@@ -68,7 +69,7 @@ export function stepInput(from: LocalState | undefined, trigger: Trigger): StepI
       const { timers, actors } = from!;
       given.event = timers.find(({ id }) => id === trigger.id)!.event;
       if (actors !== undefined) return given;
-      // The chart alone receives its event.
+      // In a process without child actors, the timer's event goes directly to the chart.
       const others = timers.filter(({ id }) => id !== trigger.id);
       const { values, key, form, isRebuildable, isPlain, snapshot, answers } = from!;
       given.from = { values, key, form, isRebuildable, isPlain, snapshot, timers: others, answers };
@@ -93,8 +94,8 @@ export function eventFor(
 const startEvent: EventObject = Object.freeze({ type: startType });
 
 /**
- * The input with which to compute a step again after an error. If the chart has written to what it reads, and its policy
- * accepts that, it gets copies of its own.
+ * The input with which to retry a step after an error. If the chart has written to frozen data and
+ * its policy accepts that, the retry gets writable copies.
  *
  * @throws The error in any other case.
  */
@@ -110,9 +111,11 @@ export function inputAfterWrite(
 }
 
 /**
- * Computes a step with the chart alone, unless it needs the other actors of the process.
+ * Computes a step with the chart alone, and falls back to running all actors of the process if the
+ * step needs them.
  *
- * @param runner - `values` numbers a first state. Any other state is numbered in the table of the one before.
+ * @param runner - Its `values` table numbers an initial state. Any other state is numbered in the
+ * table of its predecessor.
  */
 export function aloneOrWithActors(
   runner: ActorRunner,
@@ -159,10 +162,16 @@ export interface SelectedTransitions {
   readonly transitions: readonly AnyTransitionDefinition[];
 }
 
-/** For each event, a copy that only guards have seen. No chart holds it, so it is as good as a new one. */
+/**
+ * For each event, a cached copy that only guards have seen. No chart has stored it, so it can be
+ * used in place of a new copy.
+ */
 const unusedCopies = new WeakMap<EventObject, { event: EventObject | undefined }>();
 
-/** Evaluates the guards for an event from outside, which most often reject it. Undefined if the whole step has to tell. */
+/**
+ * Evaluates only the guards for an event from outside, as a fast path, because guards usually
+ * reject the event. Undefined if the whole step has to be computed.
+ */
 export function selectedBy(
   { machine, surroundings, transition }: Runner,
   given: StepInput,
@@ -194,7 +203,10 @@ export function selectedBy(
   }
 }
 
-/** XState treats some of its own events differently, such as an error that no transition handles. */
+/**
+ * Whether the guards alone decide if a chart ignores an event. They don't if a state has `always`,
+ * or for XState's internal events, such as an error that no transition handles.
+ */
 function canSelect(from: LocalState, { type }: EventObject): boolean {
   return !hasAlways(from) && (!isOwnType(type) || isAfter(type));
 }
@@ -204,10 +216,11 @@ function hasAlways({ snapshot }: LocalState): boolean {
 }
 
 /**
- * Takes a step with the chart alone.
+ * Takes a step with the chart alone, without other actors.
  *
  * @param selected - The result of {@link selectedBy}.
- * @param microsteps - Without them, XState takes the whole step.
+ * @param microsteps - The fast path for single transitions. If undefined, XState takes the whole
+ * step.
  */
 export function stepAlone(
   runner: Runner,
@@ -220,7 +233,7 @@ export function stepAlone(
   const sent = selected?.event ?? eventFor(surroundings, given);
   const originals = { context: from?.snapshot.context as unknown, event: sent, input: given.input };
   const { context, event, input } = copies?.read(originals) ?? originals;
-  // Another copy of the chart may have made the state.
+  // The snapshot may come from another copy of the chart, so move it to this one.
   const before =
     from && inMachine(copies ? ({ ...from.snapshot, context } as never) : from.snapshot, machine);
   const place = { chart: machine, policy: surroundings.policy, from, event };
@@ -245,7 +258,8 @@ export function stepAlone(
     const transitions =
       selected?.transitions ?? (canSelect(from!, event) ? select(before, event) : undefined);
     if (transitions?.length === 0) return before;
-    // A replay that gives up halfway may already have written to the copies.
+    // Skip the fast path with writable copies. If it gave up halfway, it might already have written
+    // to them.
     if (transitions?.length === 1 && microsteps !== undefined && !copies && acts(transitions[0]!)) {
       parts.take(transitions);
       const replayed = microsteps.replay(before, event, scope(), transitions[0]!);

@@ -3,26 +3,28 @@ import { placesIn } from '../xstate.ts';
 
 /** The active states, the history and the status of a snapshot as texts. */
 interface PlaceTexts {
-  /** In XState's order. */
+  /** The text with all states in the order in which XState entered them. */
   readonly entered: string;
-  /** The same, but with the active states in document order. */
+  /** The text with the active states in document order, and the history in the order of entry. */
   readonly visible: string;
-  /** All in document order. */
+  /** The text with all states in document order. */
   readonly sorted: string;
 }
 
 /**
- * A list of states, such as the active ones, with what is known about it. XState makes a new list in each step that has a
- * target, but equal lists have the same configuration.
+ * An interned list of states, such as the active ones, with cached facts about it. XState creates a
+ * new array in each step that has a target, but equal arrays have the same `Configuration`.
  */
 interface Configuration {
-  /** The configurations with one more state. */
+  /** The configurations that extend this one by one state, as in a trie. */
   readonly longer: WeakMap<AnyStateNode, Configuration>;
-  /** Whether any of its states has `always`, or is inside one that has. */
+  /**
+   * Whether any state in the list has an `always` transition, or is inside a state that has one.
+   */
   readonly hasAlways: boolean;
-  /** The texts of a running chart without history. */
+  /** The texts for a running chart that has these active states and no history. */
   texts: PlaceTexts | undefined;
-  /** For each type of event, whether it has a transition. */
+  /** For each event type, whether any of the states has a transition for it. */
   heard: Map<string, boolean> | undefined;
   /** The transitions that XState selects for each type of event. Null if guards decide. */
   selections: Map<string, readonly AnyTransitionDefinition[] | null> | undefined;
@@ -46,7 +48,10 @@ export function configurationOf(nodes: readonly AnyStateNode[]): Configuration {
   return configuration;
 }
 
-/** After entering a history state, XState may leave a parent out of the active states, but still searches it. */
+/**
+ * Whether a state or an ancestor has an `always` transition. After entering a history state, XState
+ * may leave a parent out of the active states, but still searches it for transitions.
+ */
 function isUnderAlways({ always = [], parent }: AnyStateNode): boolean {
   return always.length > 0 || (parent !== undefined && isUnderAlways(parent));
 }
@@ -61,7 +66,7 @@ function newConfiguration(hasAlways: boolean): Configuration {
   };
 }
 
-/** Writes the places of a snapshot. */
+/** The active states, the history and the status of a snapshot, as texts. */
 export function placeTexts(snapshot: AnyMachineSnapshot): PlaceTexts {
   const { active, history } = placesIn(snapshot);
   const own = textsOf(active);

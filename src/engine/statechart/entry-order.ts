@@ -25,8 +25,10 @@ export function ignoresEntryOrder({ chart, policy }: ChartRun): boolean {
 }
 
 /**
- * Whether the code of a chart calls `self.getSnapshot()`, or passes `self` to a function. A simulation can't start again, so
- * the order of such a chart is kept from its first step on. Any other read is noticed when it happens.
+ * Whether the code of a chart calls `self.getSnapshot()`, or passes `self` to a function. Such a
+ * chart can see the order in which its states were entered. A simulation can't restart, so it must
+ * keep that order from the first step on. Any other read of the snapshot is detected when it
+ * happens.
  */
 const mayReadSnapshot = memoize(({ config, implementations }: AnyStateMachine): boolean => {
   const isSelf = (node: SyntaxNode) =>
@@ -39,8 +41,8 @@ const mayReadSnapshot = memoize(({ config, implementations }: AnyStateMachine): 
 });
 
 /**
- * Whether the form of a state may leave out an order of entry that isn't the usual one. If so, this is noted: should the
- * chart read its snapshot later, the search has to start again.
+ * Whether a stored state may leave out the order in which its active states were entered. If so,
+ * this is recorded, because the search must restart if the chart later reads its snapshot.
  */
 export function omitsEntryOrder(run: ChartRun): boolean {
   const isIgnored = ignoresEntryOrder(run);
@@ -48,7 +50,10 @@ export function omitsEntryOrder(run: ChartRun): boolean {
   return isIgnored;
 }
 
-/** Notes that a chart has read its own snapshot, which shows the order. This holds for all copies of the chart. */
+/**
+ * Records that a chart has read its own snapshot, which shows the order in which its states were
+ * entered. This applies to all copies of the chart.
+ */
 export function noteSnapshotRead({ chart, policy }: ChartRun): void {
   policy.snapshotReaders.add(chart.config);
 }

@@ -18,10 +18,13 @@ import { strictPolicy, type ProcessPolicy } from '../../protocol/policy.ts';
 export interface DeclaredEnvironment {
   /** The answers of the actors, by name or source. */
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
-  /** The events that the process receives from outside. Callbacks send the same. */
+  /**
+   * The events that the process receives from outside. By default, its callback actors can send
+   * these events, too.
+   */
   readonly stimuli?: readonly EventObject[] | undefined;
   readonly policy: ProcessPolicy;
-  /** The process, if a function chooses its stimuli. */
+  /** The declaration of the process, if a function chooses its stimuli. */
   readonly chooser?: ProcessDeclaration | undefined;
 }
 
@@ -100,7 +103,10 @@ export function answersIn(
   });
 }
 
-/** Whether an active state has a wildcard with a guard or an action, which may tell any two types of events apart. */
+/**
+ * Whether an active state has a wildcard transition with a guard or an action, which may
+ * distinguish any two event types.
+ */
 function readsOtherEvents(snapshot: AnyMachineSnapshot): boolean {
   return placesIn(snapshot).active.some(({ transitions }) =>
     [...transitions].some(
@@ -124,7 +130,10 @@ function declaredFor(
   return name === undefined ? undefined : declared[name];
 }
 
-/** The events that a callback is declared to send, or a child machine to receive. The stimuli of the process count as sent. */
+/**
+ * The events that a callback is declared to send, or a child machine to receive. By default, a
+ * callback of the root can send the stimuli of the process.
+ */
 export function declaredEvents(
   surroundings: DeclaredEnvironment,
   tree: ActorTree,
@@ -136,7 +145,10 @@ export function declaredEvents(
   return declared ?? (tree.actors[index]!.parent === 0 ? surroundings.stimuli : undefined);
 }
 
-/** Names the values of an observable if the role doesn't declare them, so that no chart reads them. */
+/**
+ * Describes the values of an observable for which the role declares none, so that reading them can
+ * be reported. Undefined for other actors.
+ */
 export function undeclaredValues(
   surroundings: DeclaredEnvironment,
   tree: ActorTree,
@@ -251,11 +263,13 @@ export function requireActors(
   if (keys.length === 0) return;
   const { names, isOpen } = actorsOf(chart, new Set());
   const isKnown = (key: string) => names.has(key) || names.has(key.split('.').at(-1)!);
-  // Of several actors with one source, all but the first have an id or a number in their names.
+  // If several actors have the same source, all but the first have an id or a number appended to
+  // their names.
   const unknown = keys.find(
     (key) => !isKnown(key) && !isKnown(key.replace(/ \(\d+\..*\)$| #\d+$/, '')),
   );
-  // Actors that an action spawns in place get their names only when they run.
+  // If an action spawns inline logic, its actors only get their names when they run, so any name
+  // may be valid.
   if (unknown === undefined || isOpen) return;
   const known = [...names].filter((name) => !madeUpId.test(name));
   throw new FaultlineError(

@@ -23,7 +23,10 @@ export interface SentMessage extends EventObject {
 
 /** The state of one process. */
 export interface LocalState {
-  /** The table in which `key` and `form` are numbers. They are comparable only with those of the same table and chart. */
+  /**
+   * The table that defines the numbers `key` and `form`. They are only comparable between states of
+   * the same table and chart.
+   */
   readonly values: ValueTable;
   /**
    * The state as data: active states, history, status, context and running timers. A chart may
@@ -32,19 +35,21 @@ export interface LocalState {
    */
   readonly key: number;
   /**
-   * Everything that a chart can observe of the state. No chart can distinguish two states with the
-   * same form.
+   * A number for the exact representation of the state: everything that a chart can observe,
+   * including the order of keys and the identity of objects.
    */
   readonly form: number;
   /**
-   * Whether the form says everything about the state, so that {@link rebuiltState} can replace it. A stepper sets this once
-   * it knows which objects in the state are constants: see `Stepper.settle`.
+   * Whether `form` describes the state completely, so that {@link rebuiltState} can recreate it. A
+   * stepper sets this once it knows which objects in the state are constants: see `Stepper.settle`.
    */
   isRebuildable: boolean;
-  /** Whether the state consists of nothing but its places and plain data. */
+  /** Whether the state consists only of its active states, history, status and plain data. */
   readonly isPlain: boolean;
   readonly snapshot: AnyMachineSnapshot;
-  /** The running timers, sorted by id. Those of other actors than the root name their actor. */
+  /**
+   * The running timers, sorted by id. The id of a child actor's timer contains that actor's name.
+   */
   readonly timers: readonly Timer[];
   /** The possible next actions of the running promises, observables and callbacks. */
   readonly answers: readonly Answer[];
@@ -59,7 +64,7 @@ export interface ActorMark {
   readonly index: number;
 }
 
-/** An actor between two steps. */
+/** An actor as it is stored between two steps. */
 export interface RestingActor {
   readonly id: string;
   /** The actor's logic in the chart: a name, or the logic itself. */
@@ -83,7 +88,7 @@ export interface RestingActor {
 export interface RestingTimer {
   readonly source: number;
   readonly target: number;
-  /** The id with which its source can cancel it. */
+  /** The id with which the actor that started the timer can cancel it. */
   readonly sendId: string;
   readonly event: unknown;
   readonly delay: number;
@@ -96,11 +101,11 @@ export interface ActorTree {
 }
 
 /**
- * Computes the key and the form of a snapshot, and freezes its context.
+ * Turns a snapshot into a `LocalState`: computes its `key` and `form`, and freezes its context.
  *
- * The form lists XState's active states in XState's order if the chart can depend on it, because that decides the order
- * in which parallel regions are searched for transitions. It lists all of them, not only the leaves:
- * entering a history state can leave a parent out.
+ * The form lists XState's active states in XState's order if the chart can depend on it, because
+ * that decides the order in which parallel regions are searched for transitions. It lists all of
+ * them, not only the leaves: entering a history state can leave a parent out.
  *
  * @throws FaultlineError `FL202` when the context or the event of a timer is not plain data.
  */
@@ -113,7 +118,7 @@ export function localState(
   return frozenState(passingState(values, run, snapshot, timers));
 }
 
-/** Freezes the data of a state. No step may start from a state before that. */
+/** Freezes the data of a state. Call this before any step starts from the state. */
 export function frozenState(state: LocalState): LocalState {
   if (state.actors !== undefined) return state;
   for (const object of objectsOfState(state)) state.values.numberOf(object, checked);
@@ -122,7 +127,10 @@ export function frozenState(state: LocalState): LocalState {
 
 const checked: Source = { where: () => 'a state', classes: new Set() };
 
-/** Like {@link localState}, but doesn't freeze. Of most results, a search keeps only the form. */
+/**
+ * Like {@link localState}, but doesn't freeze the data. That saves time, because a search keeps
+ * only the `form` number of most results.
+ */
 export function passingState(
   values: ValueTable,
   run: ChartRun,
@@ -157,8 +165,8 @@ export function passingState(
 }
 
 /**
- * A state without actors with other data, from which one step is tried. It is numbered only on demand, because that takes about
- * as long as the step.
+ * A copy of a state without actors, with changed data, for trying a single step. Its `key` and
+ * `form` are computed on demand, because that takes about as long as the step.
  */
 export class TrialState implements LocalState {
   readonly values: ValueTable;
@@ -187,7 +195,7 @@ export class TrialState implements LocalState {
     this.#run = run;
   }
 
-  /** The same state for a table. */
+  /** This state as an ordinary `LocalState`, with its `key` and `form` computed. */
   get numbered(): LocalState {
     return (this.#numbered ??= localState(this.values, this.#run, this.snapshot, this.timers));
   }
@@ -201,22 +209,29 @@ export class TrialState implements LocalState {
   }
 }
 
-/** The list of a form has the places, the context, and the id, delay and event of each timer. */
+/**
+ * The index of the context in the list that a state's `form` numbers. The list has the active
+ * states, the context, and then the id, delay and event of each timer.
+ */
 const contextAt = 1;
 
-/** The number of the context in the form of a state without actors. */
+/** The number of a state's context, given the state's `form`. Only for states without actors. */
 export function contextInForm(values: ValueTable, form: number): number {
   return values.tuples.partOf(values.listOf(form), contextAt);
 }
 
-/** A number for the active states, the history and the status in the form of a state without actors. */
+/**
+ * A number for a state's active states, history and status, given the state's `form`. Only for
+ * states without actors.
+ */
 export function placesInForm({ tuples }: ValueTable, form: number): number {
   if (tuples.kindOf(form) === Kind.variant) return tuples.partOf(form, 1);
   return tuples.partOf(tuples.kindOf(form) === Kind.sharing ? tuples.partOf(form, 0) : form, 0);
 }
 
 /**
- * Makes a state from its form again, with its order of keys, its shared objects and its constants.
+ * Rebuilds a state from its `form` number, with the same order of keys, shared objects and
+ * constants.
  *
  * @param example - The snapshot of any state with the same {@link placesInForm}.
  */

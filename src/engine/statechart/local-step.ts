@@ -37,14 +37,17 @@ export interface Emission {
   readonly event: EventObject;
   /** The context at the time of the emission. */
   readonly context: Context;
-  /** The state whose action emits it. Undefined for the root, and for a state that the step leaves first. */
+  /**
+   * The state whose action emits the event. Undefined for the root, and for a state that the step
+   * leaves first.
+   */
   readonly state: string | undefined;
 }
 
 /**
  * Converts XState's result to a local step. Its next state isn't frozen yet: see `frozenState`.
  *
- * @param values - Numbers the next state.
+ * @param values - The table in which the next state is numbered.
  * @throws FaultlineError for an effect that cannot be explored.
  */
 export function stepOf(
@@ -61,7 +64,7 @@ export function stepOf(
   const isOld = (timer: Timer) => from?.timers.includes(timer) === true;
   const timersBefore =
     running.length === 0 ? nothing : running.map((timer) => (isOld(timer) ? timer.id : undefined));
-  // These are in the order in which they were started.
+  // Use `timers`, not the sorted list, because it has the order in which the timers were started.
   const timersStarted = timers.every(isOld)
     ? nothing
     : timers.filter((timer) => !isOld(timer)).map(({ id }) => id);
@@ -90,7 +93,7 @@ export function restingStep(state: LocalState): LocalStep | undefined {
 
 /** The step of a process that ignores an event. */
 export function stillStep(state: LocalState, parts?: Reaction['parts']): LocalStep {
-  // A transition that only forbids an event is passed, although nothing happens.
+  // A transition that only forbids an event counts as visited, although nothing happens.
   const visited = parts?.all ?? nothing;
   if (visited.length > 0) return { ...stillStep(state), visited, taken: parts!.hasActed };
   if (lastStillStep?.next !== state) lastStillStep = silentStep(state, nothing, false);
@@ -116,7 +119,10 @@ export function silentStep(
 
 const nothing: readonly never[] = [];
 
-/** A search tries all events in one state before it goes on. */
+/**
+ * Caches the last step that ignored an event. A search tries all events in one state before it
+ * moves on, so the object is often reused.
+ */
 let lastStillStep: LocalStep | undefined;
 
 /** The effects of one step, by kind. */
@@ -166,7 +172,7 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
         assumeInert(place, { type, exec: exec as PlainAction, info, params }, chart);
     }
   }
-  // A list that has grown has spare room.
+  // Copy the list, because an array that has grown by `push` has unused capacity.
   return { timers, emissions: emissions.length === 0 ? nothing : emissions.slice() };
 }
 
@@ -179,7 +185,7 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
 function requireLastingIds(place: StepPlace, event: string): void {
   const { madeUpIds } = place.policy;
   if (madeUpIds.size === 0) return;
-  // The end of a word, as in `index:1`, is no id.
+  // The lookbehind keeps the end of a word, as in `index:1`, from matching as an id.
   const id = event.match(/(?<![\p{L}\d])x:\d+/gu)?.find((one) => madeUpIds.has(one));
   if (id === undefined) return;
   throw new FaultlineError(

@@ -20,11 +20,14 @@ import { nodesOf } from './chart.ts';
 import { configurationOf } from './configurations.ts';
 import { throwNeedsActors } from './sandbox.ts';
 
-/** What a transition does in some active states, whatever the context and the event. */
+/**
+ * The recorded result of a transition from one set of active states. It doesn't depend on the
+ * context or the event.
+ */
 interface Microstep {
   /** The actions of the exited states, the transition and the entered states, in XState's order. */
   readonly actions: readonly unknown[];
-  /** A snapshot with the active states after it. Undefined if these stay the same. */
+  /** A snapshot with the active states after the transition. Undefined if they stay the same. */
   readonly after: AnyMachineSnapshot | undefined;
 }
 
@@ -33,14 +36,19 @@ interface Replay {
   snapshot: AnyMachineSnapshot;
   readonly event: EventObject;
   readonly scope: AnyActorScope;
-  /** The events that its actions have raised without a delay. */
+  /** The events that the step's actions have raised without a delay. */
   readonly raised: EventObject[];
 }
 
-/** A recording takes longer than a step, so XState takes a transition this often first. */
+/**
+ * The number of times that XState takes a transition before it is recorded for the fast path.
+ * Recording takes longer than a step.
+ */
 const usesMin = 4;
 
-/** The actions of XState that involve no other actor. */
+/**
+ * The types of XState's actions that involve no other actor, so that the fast path can run them.
+ */
 const replayedTypes = new Set<string>([
   actionTypes.emit,
   actionTypes.raise,
@@ -50,11 +58,12 @@ const replayedTypes = new Set<string>([
 ]);
 
 /**
- * Replays the steps that consist of a single transition.
+ * A fast path for steps that consist of a single transition.
  *
- * XState spends most of a step on finding the states to exit and enter. These depend only on the transition and on the active
- * states. So XState finds them once, and later steps just run the actions. XState still takes the first steps and a sample of
- * the others again, and all steps with history, final states, actors, `always` or raised events.
+ * XState spends most of a step on finding the states to exit and enter. These depend only on the
+ * transition and on the active states. So XState finds them once, and later steps just run the
+ * actions. To verify the fast path, XState repeats the first steps and a sample of the others. It
+ * also takes all steps with history, final states, actors, `always` or raised events.
  *
  * Source: XState 5.33, `microstep` and `resolveAndExecuteActionsWithContext`.
  */
@@ -62,7 +71,10 @@ export class Microsteps {
   readonly #machine: AnyStateMachine;
   readonly #take: SplitTransition['take'];
   readonly #nodes: readonly AnyStateNode[];
-  /** By transition and configuration: the number of uses so far, and later the recording, or null if there is none. */
+  /**
+   * For each transition and set of active states: the number of uses so far, and later the
+   * recording, or null if it can't be recorded.
+   */
   readonly #known = new Map<AnyTransitionDefinition, Map<object, Microstep | number | null>>();
 
   /** @param machine - A copy of the author's chart. */
@@ -75,7 +87,8 @@ export class Microsteps {
   /**
    * The snapshot after a transition. No active state may have `always`.
    *
-   * @returns Undefined if XState has to take the step. Then ignore the effects that the scope has got.
+   * @returns Undefined if XState has to take the step. In that case, discard the effects that were
+   * passed to `scope`.
    */
   replay(
     before: AnyMachineSnapshot,
@@ -131,7 +144,7 @@ export class Microsteps {
     }
   }
 
-  /** Returns false at the first action that needs XState. */
+  /** Runs recorded actions. Returns false at the first action that only XState can run. */
   #run(step: Replay, actions: readonly unknown[]): boolean {
     const { event, scope, raised } = step;
     const { self, system } = scope;
@@ -159,7 +172,10 @@ interface ActionList {
   readonly owner: object;
   readonly key: 'entry' | 'exit' | 'actions';
   readonly actions: readonly unknown[];
-  /** Whether nothing else happens where XState runs it. */
+  /**
+   * Whether entering or leaving the state only runs these actions. False for a state that is final,
+   * invokes actors, or has `always` or an initial transition with actions.
+   */
   readonly isPlain: boolean;
 }
 

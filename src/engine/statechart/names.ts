@@ -12,10 +12,16 @@ import { anonymousEventOf, timerId, type RaiseParams } from './timers.ts';
 import { actionTypes, isAfter, isMachine } from '../xstate.ts';
 import { memoize } from '../../base/maps.ts';
 
-/** Names in a chart, as far as they can be read from it. */
+/**
+ * The names of one kind in a chart, such as its timers, as far as they can be determined without
+ * running it.
+ */
 export interface Names {
   readonly known: readonly string[];
-  /** Whether steps may make names that can't be read: with a function, or in another actor. */
+  /**
+   * Whether the list may be incomplete, because a function or another actor can produce more names
+   * at run time.
+   */
   readonly mayGrow: boolean;
 }
 
@@ -29,7 +35,10 @@ interface Effect {
   readonly assignment?: unknown;
 }
 
-/** The names by which a declaration can mean a chart's timers, and those of the machines that it runs. */
+/**
+ * The names by which a declaration can refer to the timers of a chart, and of the machines that it
+ * runs.
+ */
 export function timerNamesIn(chart: AnyStateMachine): Names {
   const machines = machinesIn(chart);
   const timers = machines.flatMap(timersOf);
@@ -44,18 +53,22 @@ export function timerNamesIn(chart: AnyStateMachine): Names {
 }
 
 /**
- * The timers that a name means, as actions call them.
+ * The timers to which a name in a declaration refers, by the names that actions use for them.
  *
- * @throws FaultlineError `FL104` for a delay whose timers can't be told from others.
+ * @throws FaultlineError `FL104` for a delay whose timers can't be distinguished from others.
  */
 export function timersCalled(chart: AnyStateMachine, name: string): readonly string[] {
   return calledTimers(chart).getOrInsertComputed(name, () => findTimers(chart, name));
 }
 
-/** The names by which a declaration can mean a timer, such as the type of its event, given the name that actions use. */
+/**
+ * The names by which a declaration can refer to a timer, such as the type of its event. `timer` is
+ * the name that actions use.
+ */
 export function namesOfTimer(chart: AnyStateMachine, timer: string): readonly string[] {
   const written = writtenTimers(chart).flatMap((one) => (one.timer === timer ? one.names : []));
-  // A timer that a function starts isn't among the written ones.
+  // A timer that a function starts isn't in the chart's configuration, so derive its event type
+  // from its name.
   const type = anonymousEventOf(timer);
   return type === undefined ? written : [...written, type];
 }
@@ -86,9 +99,12 @@ function findTimers(chart: AnyStateMachine, name: string): readonly string[] {
 
 /** A place at which a chart starts a timer. */
 interface WrittenTimer {
-  /** See `Vocabulary.timerName`. Undefined if a function makes its id. */
+  /** The timer's name: see `Vocabulary.timerName`. Undefined if a function computes its id. */
   readonly timer: string | undefined;
-  /** The names for it: that one, its named delay, and the type of its event if it has no id. */
+  /**
+   * The names that refer to the timer: its own name, its named delay, and the type of its event if
+   * it has no id.
+   */
   readonly names: readonly string[];
 }
 
@@ -157,7 +173,7 @@ function effectsIn(chart: AnyStateMachine, type: string): readonly Effect[] {
     (effect): effect is Effect & (() => void) =>
       typeof effect === 'function' &&
       (effect as Effect).type === type &&
-      // The event of an `after` is raised, too.
+      // Leave out the `raise` by which XState implements an `after`.
       !isAfter((effect as Effect).id),
   );
 }

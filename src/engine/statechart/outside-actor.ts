@@ -23,7 +23,7 @@ export function outsideActor(id: string): AnyActor {
     sessionId: '',
     send: () => undefined,
     ...Object.fromEntries(hidden.map((name) => [name, outOfReach(name)])),
-    // XState sends nothing to it.
+    // Mark the actor as stopped, so that XState sends nothing to it.
     ...stoppedActor,
   };
   const actor = Object.assign(made, { ref: made }) as unknown as AnyActor;

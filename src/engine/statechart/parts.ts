@@ -53,7 +53,10 @@ function placeOf(node: AnyStateNode, descriptor: string): string {
   return invokePlaceOf(node, descriptor) ?? `on.${descriptor}`;
 }
 
-/** The same for an event of an invoked actor: `invoke.onDone`, or `invoke[1].onDone` if there are several. */
+/**
+ * The position of a transition on an invoked actor's event: `invoke.onDone`, or `invoke[1].onDone`
+ * if the state invokes several actors.
+ */
 function invokePlaceOf(node: AnyStateNode, descriptor: string): string | undefined {
   const places = node.invoke.flatMap((invoked, index) => {
     const types = actorEvents(invoked.id);
@@ -65,13 +68,22 @@ function invokePlaceOf(node: AnyStateNode, descriptor: string): string | undefin
   return places[0];
 }
 
-/** The type of the effect by which a part reports that a step passes it. */
+/**
+ * The type of the marker action that reports that a step has entered a state or taken a transition.
+ */
 const passedType = 'faultline.passed';
 
-/** The transitions that only forbid an event. An effect would make XState think that they do something. */
+/**
+ * The transitions that only forbid an event. They get no marker action, because XState would then
+ * treat them as doing something.
+ */
 const forbidding = new WeakMap<AnyTransitionDefinition, ChartPart>();
 
-/** Lets the steps of a chart report their parts: see {@link PassedParts}. The chart must be a copy of the author's. */
+/**
+ * Adds marker actions to a chart, so that its steps report the states that they enter and the
+ * transitions that they take: see {@link PassedParts}. It changes the chart, so pass a copy of the
+ * user's.
+ */
 export function reportParts(machine: AnyStateMachine): void {
   for (const part of partsOf(machine)) {
     const { node, transition } = part;
@@ -83,7 +95,7 @@ export function reportParts(machine: AnyStateMachine): void {
   }
 }
 
-/** Whether a transition does more than to forbid an event. */
+/** Whether a transition has a target or an action. Otherwise it only forbids an event. */
 export function acts({ target, actions }: AnyTransitionDefinition): boolean {
   return target !== undefined || actions.length > 0;
 }
@@ -95,15 +107,20 @@ export function acts({ target, actions }: AnyTransitionDefinition): boolean {
 export class PassedParts {
   #path = start;
   #hasActed = false;
-  /** The last part that has an effect. */
+  /** The last state or transition that a marker action has reported. */
   #last: ChartPart | undefined;
 
-  /** Steps that pass the same parts get the same list. */
+  /**
+   * The states and transitions so far, in order. Steps with the same sequence get the same array.
+   */
   get all(): readonly ChartPart[] {
     return (this.#path.parts ??= partsOn(this.#path));
   }
 
-  /** The state whose actions run after the last part: the one that was entered, or the source of the transition. */
+  /**
+   * The state whose actions are running now: the state that was last entered, or the source of the
+   * last transition.
+   */
   get state(): string | undefined {
     const path = this.#last?.node.path ?? [];
     return path.length < 2 ? path[0] : path.join('.');
@@ -114,7 +131,9 @@ export class PassedParts {
     return this.#hasActed;
   }
 
-  /** Notes the part that an effect reports. Returns false for other effects. */
+  /**
+   * Records the state or transition that a marker action reports. Returns false for other actions.
+   */
   pass({ type, params }: { readonly type: string; readonly params: unknown }): boolean {
     if (type !== passedType) return false;
     this.#last = params as ChartPart;
@@ -142,7 +161,7 @@ export class PassedParts {
   }
 }
 
-/** A sequence of parts that some step has passed, as a node of a trie. */
+/** A sequence of states and transitions that some step has visited, as a node of a trie. */
 interface Path {
   readonly before?: Path;
   readonly part?: ChartPart;

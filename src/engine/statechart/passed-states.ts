@@ -15,7 +15,7 @@ export function passedStates(
   from: LocalState | undefined,
   { next, visited }: LocalStep,
 ): readonly LocalState[] {
-  // Other parts are those of its actors.
+  // Leave out the states and transitions of the monitor's child actors.
   const parts = visited.filter(({ node }) => node.machine.config === next.snapshot.machine.config);
   const machine = parts[0]?.node.machine as AnyStateMachine | undefined;
   if (machine === undefined) return [next];

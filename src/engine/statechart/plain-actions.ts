@@ -28,13 +28,16 @@ export type PlainAction = (...given: never[]) => unknown;
 
 type Called = Pick<Executable, 'type' | 'info' | 'params'> & { readonly exec: PlainAction };
 
-/** The plain functions that the chart's steps would have called so far, by name. */
+/**
+ * The names of the plain functions that the chart's steps would have called so far. A check skips
+ * them.
+ */
 export const assumedIn = memoize((_: AnyStateMachine): ReadonlySet<string> => new Set());
 
-/** The functions among {@link assumedIn}. */
+/** The plain functions that a chart's steps would have called so far, as function objects. */
 export const skippedActionsOf = memoize((_: AnyStateMachine['config']) => new Set<PlainAction>());
 
-/** Records code that a check doesn't run. The verdict names it as its condition. */
+/** Records code that a check doesn't run. The result lists it as an assumption of the verdict. */
 export function assumeIn(chart: AnyStateMachine, name: string): void {
   (assumedIn(chart) as Set<string>).add(name);
 }
@@ -91,20 +94,29 @@ const replacements: Readonly<Record<string, string>> = {
   system: "sendTo(({ system }) => system.get('…'), { type: '…' })",
 };
 
-/** A function that returns an actor such as `context.job`. */
+/**
+ * The source text of a function that returns an actor, for a suggested fix: `({ context }) =>
+ * context.job`.
+ */
 function receiverText(taken: string): string {
   const [root] = taken.split(/\W/);
   return `(${root === 'params' ? '_, params' : `{ ${root} }`}) => ${taken}`;
 }
 
-/** The field of the context or the event in which a path such as `context.jobs[0]` starts, or else all of it. */
+/**
+ * The field of the context or the event with which a path such as `context.jobs[0]` begins. For a
+ * path without a field, the whole context or event.
+ */
 function valueAt(info: Executable['info'], path: string): unknown {
   const [, root = '', key] = /^(\w+)(?:\??\.([\w$]+))?/.exec(path) ?? [];
   const data = (info as Readonly<Record<string, Executable['info']['context'] | undefined>>)[root];
   return key === undefined ? data : data?.[key];
 }
 
-/** Whether a path leads into data that the checker keeps track of, unlike a field of a logger or of another instance. */
+/**
+ * Whether a path leads into plain data that is part of the state, and not into a class instance
+ * such as a logger.
+ */
 function isInPlainData(info: Executable['info'], [root, key]: Keys): boolean {
   const value = key === undefined ? undefined : valueAt(info, `${root}.${key}`);
   return value instanceof Map || value instanceof Set || !isObject(value) || isPlain(value);
@@ -144,8 +156,9 @@ function nameIn(chart: AnyStateMachine, type: string, exec: PlainAction): string
 const actorKeys = ['self', 'system'];
 
 /**
- * The argument through which a function can reach actors: `self`, `system`, or a reference in the context, the event or
- * the parameters. Read from its source, because calling the function may have effects.
+ * The expression through which a plain function can reach actors: `self`, `system`, or a reference
+ * in the context, the event or the parameters. It is found in the source code, because calling the
+ * function may have effects.
  */
 function actorTakenBy(parsed: ParsedFunction, { exec, info, params }: Called): string | undefined {
   const known = usesOf(exec);
@@ -160,17 +173,20 @@ type Keys = ArgumentPath['keys'];
 
 /** How an action and its helpers use its first argument. */
 interface Uses {
-  /** An actor that it takes in any state. */
+  /** An expression through which the action reaches an actor in every state, such as `self`. */
   readonly taken: string | undefined;
-  /** If it sends to something: the fields of the context and the event that it reads, which may hold the receiver. */
+  /**
+   * If the action calls `send`: the fields of the context and the event that it reads, which may
+   * hold the receiver.
+   */
   readonly read: readonly string[];
-  /** The parts of the context that it changes. */
+  /** The parts of the context that the action changes. */
   readonly written: readonly Keys[];
 }
 
 const usesOf = memoize((action: PlainAction) => usesIn(action, [[]], 0));
 
-/** An argument is followed through this many calls of helpers. */
+/** The maximum depth of helper calls through which an action's argument is followed. */
 const helperDepthMax = 3;
 
 /** @param given - For each parameter of the function, the part of the action's argument that it gets, if any. */
@@ -188,7 +204,7 @@ function usesIn(code: object, given: readonly (Keys | undefined)[], depth: numbe
     const callee = isCallOf(node, 'send') ? unwrap(node.callee) : undefined;
     return callee?.type === 'MemberExpression' ? [callee.object] : [];
   });
-  // Data can't send anything, so this is an actor.
+  // Plain data has no `send` method, so a context field on which it is called must be an actor.
   const receiver = receivers.map(keysOf).find((keys) => keys?.[0] === 'context' && keys.length > 1);
   const named = paths.map(([key]) => key).find((key) => actorKeys.includes(key!));
   const sends = parsed.nodes.some((node) => keyOf(node) === 'send');
@@ -209,7 +225,8 @@ function usesIn(code: object, given: readonly (Keys | undefined)[], depth: numbe
     const helper = outerValuesOf(code).find((one) => one.node === unwrap(node.callee))?.value;
     return typeof helper === 'function' ? usesIn(helper, passed, depth + 1) : [];
   });
-  // A helper may get `self` only to log its id.
+  // In a helper, `self` only counts if the helper sends something. It may get `self` just to log
+  // its id.
   const own = (receiver && pathText(receiver)) ?? (depth === 0 || sends ? named : undefined);
   return {
     taken: own ?? inHelpers.find(({ taken }) => taken !== undefined)?.taken,
@@ -224,7 +241,10 @@ function usesIn(code: object, given: readonly (Keys | undefined)[], depth: numbe
   };
 }
 
-/** Whether an expression may begin with a copy: its variable is a rest element, or gets another value. */
+/**
+ * Whether an expression may refer to a copy instead of the argument itself: its variable is a rest
+ * element, or is reassigned.
+ */
 function isCopied(parsed: ParsedFunction, node: SyntaxNode): boolean {
   const value = unwrap(node);
   if (value.type === 'MemberExpression') return isCopied(parsed, value.object);
@@ -248,8 +268,9 @@ function pathText([root, ...keys]: Keys): string {
 }
 
 /**
- * `self` or `system`, if a function reads such a key anywhere, and also uses its argument in a way that can't be followed:
- * it passes it on, assigns it, or gets it from a list of arguments.
+ * Returns `self` or `system` if a function reads such a key anywhere, and also uses its argument in
+ * a way that can't be followed: it passes the argument on, assigns it, or takes it from
+ * `arguments`.
  */
 const actorNamedAfterEscape = memoize((parsed: ParsedFunction): string | undefined => {
   const escapes = parsed.variables.some((variable) => {

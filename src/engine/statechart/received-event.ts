@@ -1,6 +1,7 @@
 /**
- * Which objects a chart gets with an event. Most are new, as after a network. But a stimulus may offer a part of the context,
- * and a stimulus or an observation may carry a constant. These stay the same objects, as they do in XState.
+ * Decides which objects in an event a chart gets as copies. Most are copied, as if they had crossed
+ * a network. But a stimulus may contain a part of the context, and a stimulus or an observation may
+ * contain a constant. These keep their identity, as they do in XState.
  */
 import type { EventObject } from 'xstate';
 import { flatCopy } from '../../protocol/values/copies.ts';
@@ -23,7 +24,10 @@ export function receivedEvent(
   );
 }
 
-/** The same for a stimulus that has objects of the context or constants. Otherwise undefined. */
+/**
+ * The copy that a chart gets of a stimulus that contains constants or objects of the context.
+ * Undefined for other events.
+ */
 export function offeredCopy(
   { chooser, policy }: DeclaredEnvironment,
   from: LocalState,
@@ -33,7 +37,8 @@ export function offeredCopy(
     chooser === undefined ? declaredEvent(name) : chosenEvent(chooser, from.snapshot, name);
   if (event === undefined) return undefined;
   if (policy.lent?.lends(event) === true) return event;
-  // Only the objects of states and the constants have notes.
+  // Only constants and the objects of states have a `ValueNote`, so these are the objects that
+  // aren't copied.
   return sharingCopy(
     event,
     (object) => policy.lent?.lends(object) === true || noteOf(object) !== undefined,

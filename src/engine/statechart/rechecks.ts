@@ -1,4 +1,7 @@
-/** So many calls of a user's function are all repeated, to find out whether it is pure. That covers a small model completely. */
+/**
+ * The number of initial calls of a user's function that are all repeated, to test that it is pure.
+ * That covers a small model completely.
+ */
 export const firstRechecks = 1000;
 
 /**

@@ -19,7 +19,7 @@ export interface Executable {
   readonly info: { readonly context: Readonly<Record<string, unknown>> };
   /** The chart whose action it is. Default: the chart of the process. */
   readonly chart?: AnyStateMachine;
-  /** See `Emission`. */
+  /** The state whose action this is: see `Emission.state`. */
   readonly state?: string | undefined;
 }
 
@@ -104,13 +104,16 @@ export class WritableCopies {
   }
 }
 
-/** What can be written in an object. */
+/** The writable contents of an object, a collection or a date, as a record. */
 function fieldsOf(value: object): Fields {
   if (!isCollection(value)) return value as Fields;
   return isDate(value) ? { time: value.getTime() } : Object.fromEntries(membersOf(value).entries());
 }
 
-/** The same chart, whose first step reads a copy of its context. All its processes share a context given as a value. */
+/**
+ * A variant of a chart whose first step reads a writable copy of the initial context. This is
+ * needed if the context is given as a value, which all processes of the chart share.
+ */
 export function withContextIn(machine: AnyStateMachine, copies: WritableCopies): AnyStateMachine {
   const { context } = machine.config as { readonly context?: unknown };
   if (typeof context !== 'object') return machine;

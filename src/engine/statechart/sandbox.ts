@@ -28,9 +28,10 @@ export function attempt<Value>(place: Place & ChartRun, compute: () => Value): V
   policyNow = place.policy;
   const { value, failure, used } = policyNow.run(compute);
   policyNow = outer;
-  // Reported even if the chart itself has caught the error.
+  // A use of actors is reported even if the chart has caught the error.
   if (used?.kind === 'actor') throw needsActors;
-  // XState starts a timer to report an error in a listener, such as that of an endless step.
+  // Don't blame the chart for a timer after an infinite loop. XState itself starts one to report an
+  // error in a listener.
   const isEndless = failure?.error instanceof FaultlineError && failure.error.code === 'FL209';
   if (used !== undefined && !isEndless && (used.kind !== 'listener' || failure === undefined)) {
     const { code, describe, fix } = refusals[used.kind];
@@ -45,10 +46,13 @@ export function attempt<Value>(place: Place & ChartRun, compute: () => Value): V
   return value;
 }
 
-/** The error of a step that reads the clock, and whose trigger has no time. */
+/** The error for a step that reads the clock although its trigger has no `now`. */
 export class ClockRead extends FaultlineError {}
 
-/** The policy of the step in progress. Guards can't keep one, because all checks share the copies of child machines. */
+/**
+ * The policy of the step in progress. It is a global, and not bound to the guards, because all
+ * checks share the copies of child machines.
+ */
 let policyNow: ProcessPolicy | undefined;
 
 interface Refusal {
@@ -57,7 +61,7 @@ interface Refusal {
   readonly fix: string;
 }
 
-/** The error for each kind of use that leaves the model. */
+/** The error for each kind of forbidden operation in a chart, such as reading the clock. */
 const refusals = {
   clock: {
     code: 'FL206',
@@ -192,7 +196,7 @@ function fixForThrowing({ from, stimuliOfRole }: Place, message: string): string
   return `correct the guard or action; it must work for every event that can arrive here.${lacksEvent}`;
 }
 
-/** An implementation of each kind that a chart can name. */
+/** A sample implementation for each kind of name, for the fix in an error message. */
 const implementations = {
   guards: '() => true',
   actions: '() => undefined',
@@ -217,7 +221,7 @@ export interface Place {
   /** The local state before the step; undefined when the process starts. */
   readonly from: Pick<LocalState, 'snapshot'> | undefined;
   readonly event: EventObject;
-  /** The name of a role, if its function `stimuli` runs instead of a step. */
+  /** The name of a role, if the error is in its `stimuli` function and not in a step. */
   readonly stimuliOfRole?: string;
 }
 
@@ -260,11 +264,12 @@ interface Implementations {
 }
 
 /**
- * Lets the guards of a chart ask for their result, and refuse a promise, which XState would treat as true.
+ * Wraps the guards of a chart, so that `result` decides what each returns, and so that a returned
+ * promise is refused. XState would treat a promise as true.
  *
  * @param machine - A copy of the author's chart. Its guards are replaced.
  * @param nodes - All state nodes of `machine`.
- * @param result - What a guard returns.
+ * @param result - Decides what a guard returns.
  */
 export function wrapGuards(
   machine: AnyStateMachine,
@@ -306,7 +311,7 @@ function wrapped(guard: unknown, result: GuardResult, name?: string): unknown {
   );
 }
 
-/** Wraps an action so that the guards that `enqueueActions` checks refuse to return a promise. */
+/** Wraps an `enqueueActions`, so that it throws if a guard that it checks returns a promise. */
 function withSyncChecks(action: unknown): unknown {
   const { collect } = (typeof action === 'function' ? action : {}) as Partial<Callable>;
   if (collect === undefined) return action;
@@ -324,7 +329,8 @@ function withSyncChecks(action: unknown): unknown {
 
 function requireSync(answer: unknown, refuse: () => never): unknown {
   if (!(answer instanceof Promise)) return answer;
-  // The promise itself is the error: a rejection must not be reported as unhandled as well.
+  // Returning a promise is already reported as an error, so don't also report its rejection as
+  // unhandled.
   answer.catch(() => undefined);
   return refuse();
 }
@@ -356,12 +362,13 @@ export interface ProcessSelf {
 
 /**
  * Makes the actor that a chart reads as `self`. Like a running actor, it has the id of the process
- * and the snapshot before the step. Sending to it or subscribing to it would leave the model, so
- * both throw.
+ * and the snapshot before the step. The model can't represent sending to it or subscribing to it,
+ * so both throw.
  *
  * @param process - The id of the process, as passed to `createActor(chart, { id })` in production.
- * @param options - `policy` notes that the chart reads its snapshot. With a `parent`, a step may send events to it, and
- * create actors, which never run. Otherwise, such a step throws {@link needsActors}.
+ * @param options - `policy` records that the chart reads its snapshot. With a `parent`, a step may
+ * send events to it, and create actors, which never run. Otherwise, such a step throws
+ * {@link needsActors}.
  */
 export function selfOf(
   chart: AnyStateMachine,
@@ -413,7 +420,10 @@ export const needsActors = new FaultlineError(
   'please report this.',
 );
 
-/** The methods of an actor with which a chart would leave its steps. */
+/**
+ * The methods of an actor that a chart may not call, because their effects would be outside its
+ * steps.
+ */
 export const methodsOutOfReach = ['subscribe', 'on', 'select', 'start', 'stop'] as const;
 
 /** Makes a method that throws an error, which `explain` converts to `FL204`. */

@@ -1,11 +1,15 @@
-/** The names of states in pictures. They follow the automaton of a role, but need no search. */
+/**
+ * The names that pictures give to the states of a chart. They match the names in a role's
+ * automaton, but need no search.
+ */
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { memoize } from '../../base/maps.ts';
 import { nodesBelow, nodesOf, stateText } from './chart.ts';
 
 /**
- * The name of the state that a process is in: its description, or else its key. The only resting state inside a compound
- * state has the name of that state. Parallel regions, and states that would share a name, keep their paths.
+ * The name of the state that a process is in: its description, or else its key. If a compound state
+ * contains only one state in which a step can end, that state takes the compound state's name.
+ * Parallel regions, and states that would share a name, keep their paths.
  *
  * @param value - XState's state value.
  */
@@ -14,7 +18,10 @@ export function nameOfState(chart: AnyStateMachine, value: unknown): string {
   return uniqueNames(chart).get(path) ?? path;
 }
 
-/** By path, the names that only one resting state has. */
+/**
+ * The name of each state in which a step can end, keyed by its path. Names that several states
+ * would share are left out.
+ */
 const uniqueNames = memoize((chart: AnyStateMachine): ReadonlyMap<string, string> => {
   const nodes = nodesOf(chart).slice(1);
   const resting = nodes.filter(isResting);

@@ -23,7 +23,8 @@ type Snapshot = LocalState['snapshot'];
 export type StimulusEvent = EventObject;
 
 /**
- * The names of the events that the environment can send to a process in a local state. The chart may ignore them.
+ * The events that the environment can send to a process in a local state, as plain copies. The
+ * chart may ignore them.
  *
  * @throws FaultlineError of {@link callStimuli}.
  */
@@ -32,7 +33,10 @@ export function stimuliIn(process: ProcessDeclaration, snapshot: Snapshot): read
   return chosenIn(process, snapshot).all.map(({ name }) => transportedCopy(name));
 }
 
-/** The stimuli of the last state. The steps from a state follow each other, and each needs its event. */
+/**
+ * Caches the stimuli of the last state. The steps from one state are computed in a row, and each
+ * needs its event.
+ */
 let last:
   | {
       readonly process: ProcessDeclaration;
@@ -42,9 +46,11 @@ let last:
   | undefined;
 
 /**
- * Calls the function `stimuli` of a role. A second call finds the constants among its events.
+ * Calls the `stimuli` function of a role. It may call it a second time, to find out which objects
+ * in the events are constants.
  *
- * @param areEventsKnown - Whether the caller has seen them before, so that only their fields can have new constants.
+ * @param areEventsKnown - Whether the caller has seen these events before, so that only their
+ * fields can contain new constants.
  */
 export function chosenIn(
   process: ProcessDeclaration,
@@ -54,7 +60,8 @@ export function chosenIn(
   const events = callStimuli(process, snapshot);
   const isUnknown = areEventsKnown ? hasUnknownField : lacksNote;
   if (process.policy.lent !== undefined && events.some(isUnknown)) {
-    // A function that memoizes by the objects of the context would return the same new objects again.
+    // Copy the context. A function that memoizes by its objects would otherwise return the same
+    // objects again, and they would look like constants.
     const context = sharingCopy({ ...(snapshot.context as object) }, isConstant);
     noteStimulusConstants(events, callStimuli(process, withContext(snapshot, context)));
   }
@@ -64,7 +71,10 @@ export function chosenIn(
 
 const lacksNote = (event: EventObject) => noteOf(event) === undefined;
 
-/** The event that a role's function chooses in a state under a name. Undefined if a copy of the name is as good. */
+/**
+ * The original event that a role's `stimuli` function returns in a state, given its plain copy
+ * `name`. Undefined if a copy would do as well.
+ */
 export function chosenEvent(
   process: ProcessDeclaration,
   snapshot: Snapshot,
@@ -74,12 +84,12 @@ export function chosenEvent(
   try {
     return chosenIn(process, snapshot).eventOf(name);
   } catch {
-    // Whoever lists the stimuli of this state reports the error.
+    // The error is reported when the stimuli of this state are listed.
     return undefined;
   }
 }
 
-/** The event with a name, as the environment gives it to a live actor. */
+/** The original event to send to a live actor, given its plain copy `name`. */
 export function liveEvent(
   process: ProcessDeclaration,
   snapshot: Snapshot,
@@ -90,7 +100,10 @@ export function liveEvent(
   return new NamedStimuli(callStimuli(process, snapshot), true).eventOf(name) ?? name;
 }
 
-/** The name of a listed stimulus, given a copy of it, as from a file. Any other event is returned as it is. */
+/**
+ * The stimulus in a role's list that equals an event, such as one read from a file. Any other event
+ * is returned as it is.
+ */
 export function declaredName<Event extends EventObject>(
   { stimuli }: ProcessDeclaration,
   event: Event,
@@ -139,7 +152,10 @@ const vocabularyFor = memoize((process: ProcessDeclaration): Vocabulary =>
   vocabularyOf(process.chart, process.role),
 );
 
-/** A misspelled state would never offer its choices, and the search would skip them. */
+/**
+ * Throws if a `stimuli` function asks for a state that the chart doesn't have. With a misspelled
+ * state, the search would silently skip some stimuli.
+ */
 function requireState(process: ProcessDeclaration, state: unknown): false {
   vocabularyFor(process).requireState(state, `The function "stimuli" of role "${process.role}"`);
   return false;
@@ -155,7 +171,7 @@ function requireTag(process: ProcessDeclaration, tag: string): false {
   );
 }
 
-/** A call of a role's function `stimuli`, for errors. */
+/** Describes a call of a role's `stimuli` function, for error messages. */
 export function placeOfStimuli(
   { chart, policy, role }: ProcessDeclaration,
   snapshot: Snapshot,

@@ -14,7 +14,8 @@ export interface RaiseParams {
 /**
  * The running timers, plus the one that a `raise` starts. A `raise` without a delay starts none.
  *
- * @throws FaultlineError `FL212` when the delay is no duration, or the timer is already running.
+ * @throws FaultlineError `FL212` when the delay isn't a valid duration, or the timer is already
+ * running.
  */
 export function withTimer(
   place: Place,
@@ -51,7 +52,8 @@ const anonymousPrefix = 'anonymous ';
 
 function duplicateTimer(place: Place, type: string): FaultlineError {
   if (isAfter(type)) {
-    // XState does this when a transition re-enters its source state through a history state.
+    // XState starts a running `after` timer again when a transition re-enters its source state
+    // through a history state.
     return new FaultlineError(
       'FL212',
       `${placeText(place)} starts the timer "${type}" again without leaving its state, and XState would let both fire.`,

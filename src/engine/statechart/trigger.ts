@@ -15,11 +15,13 @@ export type Trigger = {
   | {
       readonly kind: 'event';
       readonly event: EventObject;
-      /** Whether the chart gets this very object: see `receivedEvent`. */
+      /** Whether the chart gets this very object instead of a copy: see `receivedEvent`. */
       readonly isLive?: true;
     }
   /** A running timer fires. It then stops, unless the step starts it again. */
   | { readonly kind: 'timer'; readonly id: string }
-  /** An actor of the environment does what `LocalState.answers` lists. */
+  /**
+   * An invoked promise, observable or callback produces one of the results in `LocalState.answers`.
+   */
   | { readonly kind: 'answer'; readonly answer: Answer }
 );

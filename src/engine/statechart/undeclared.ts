@@ -9,9 +9,10 @@ export interface Undeclared {
 }
 
 /**
- * An error for a chart that reads an undeclared value.
+ * An error for a chart that reads a value from the environment that its role doesn't declare.
  *
- * The checker can't choose the value, and the chart's reaction to an arbitrary one would be no finding.
+ * The checker can't choose the value itself, because the chart's reaction to an arbitrary value
+ * would prove nothing.
  */
 export class UndeclaredError extends FaultlineError {
   readonly undeclared: Undeclared;
@@ -96,7 +97,10 @@ export class StandIn {
   }
 }
 
-/** Whether a field belongs to the arrays or strings of JavaScript. Any object has the others. */
+/**
+ * Whether a key is a member of this prototype, such as `Array.prototype`, and not one that all
+ * objects have.
+ */
 function isOf(prototype: object, key: string | symbol): boolean {
   return Object.hasOwn(prototype, key) && !Object.hasOwn(Object.prototype, key);
 }

@@ -14,7 +14,10 @@ const renamed = {
   invoke: { data: 'input', autoForward: 'forwardTo(…)' },
 } as const;
 
-/** What XState 5 has in place of a key of XState 4. Undefined for any other key, and if it does the same without the key. */
+/**
+ * What replaces a key of XState 4 in XState 5. Undefined for any other key, and for a value that is
+ * XState 5's default behavior anyway.
+ */
 export function replacementOf(kind: keyof typeof renamed, key: string, value: unknown) {
   if (value === undefined || (key === 'internal' && value !== false)) return undefined;
   return new Map<string, string>(Object.entries(renamed[kind])).get(key);
@@ -44,8 +47,8 @@ export function requireXState5(config: unknown, id: string, implementations?: un
 }
 
 /**
- * Refuses a machine with a key that XState 5 ignores and XState 4 obeys. For the roles of a protocol, whose result has no
- * notes, and for projects that still run XState 4.
+ * Refuses a machine with a key that XState 4 obeys and XState 5 ignores. It is used for the roles
+ * of a protocol, whose result has no place for a warning, and for projects that still run XState 4.
  *
  * @throws FaultlineError `FL219`.
  */
@@ -70,7 +73,7 @@ export interface OldSyntax {
   readonly now: string;
 }
 
-/** The first thing that a function finds in a state or in one inside it. */
+/** The first result of `find` for a state or for any state inside it. */
 function inStates(
   config: unknown,
   find: (state: Config) => OldSyntax | undefined,
@@ -87,7 +90,7 @@ function oldConstruct(state: Config): OldSyntax | undefined {
   if ((listOf(invoke) as readonly Config[]).some(({ src }) => typeof src === 'function')) {
     return { is: 'a function as the "src" of an "invoke"', now: 'fromPromise(…)' };
   }
-  // The development build of XState 5 throws an error for it.
+  // The development build of XState 5 throws an error for `cond`.
   const hasCond = transitionsIn(state).some((written) => (written as Config | null)?.cond);
   return hasCond ? { is: '"cond"', now: 'guard' } : undefined;
 }
@@ -121,7 +124,10 @@ function isOldCode(code: object): boolean {
   });
 }
 
-/** Looks through the code in a configuration. XState stores the author's functions on its own. */
+/**
+ * Finds a function with XState 4's signature in a configuration. It also searches the fields of
+ * functions, where XState's built-in actions store the author's functions.
+ */
 function oldFunction(code: unknown, seen = new Set<unknown>()): OldSyntax | undefined {
   const isFunction = typeof code === 'function';
   if ((!isFunction && typeof code !== 'object') || code === null || seen.has(code))
