@@ -3,7 +3,10 @@ import { memoize } from '../../base/maps.ts';
 import { isProxy, variablesAround } from './function-internals.ts';
 import { keyOf, parseFunction, type SyntaxNode } from './function-source.ts';
 
-/** An expression that begins with a variable from outside a function. Of `tools.clock.read`, only the last member counts. */
+/**
+ * A value that a function takes from an outer variable. For an expression such as
+ * `tools.clock.read`, it is the value of the last member.
+ */
 export interface OuterValue {
   readonly node: SyntaxNode;
   readonly value: unknown;
@@ -43,7 +46,10 @@ function variablesIfAny(code: object, names: readonly string[]) {
   }
 }
 
-/** The helpers that some functions name, and the helpers of those. Each further level would slow down every check. */
+/**
+ * The helpers that some functions refer to, and the helpers of those helpers. It stops there,
+ * because each further level would slow down every check.
+ */
 export function helpersOf(functions: readonly object[]): readonly object[] {
   const first = functions.flatMap(helpersNamedBy);
   const all = new Set([...first, ...first.flatMap(helpersNamedBy)]);
@@ -54,7 +60,10 @@ function helpersNamedBy(code: object): readonly object[] {
   return outerValuesOf(code).flatMap(({ value }) => (typeof value === 'function' ? value : []));
 }
 
-/** A field or a method of a value. Only the getters of a module are called, because others could change something. */
+/**
+ * Reads a field or a method of a value without side effects. It only calls the getters of modules,
+ * because other getters could change something.
+ */
 export function memberOf(value: unknown, key: PropertyKey): unknown {
   for (let holder = value; Object(holder) === holder && !isProxy(holder);) {
     const field = Object.getOwnPropertyDescriptor(holder, key);

@@ -8,19 +8,20 @@ import {
 } from './function-source.ts';
 
 /**
- * What an inline function of a chart says, read from its source code: `context.retries > 3`. The text is the same whether
- * Node.js runs the TypeScript file itself or a compiled copy, but not in minified code.
+ * A short text for an inline function of a chart, read from its source code: `context.retries > 3`.
+ * The text is the same whether Node.js runs the TypeScript file itself or a compiled copy, but not
+ * in minified code.
  */
 export interface CodeText {
   /** The returned expression, or the first statement. */
   readonly text: string;
   /** The type in the object that the function returns: `NEXT` for `() => ({ type: 'NEXT' })`. */
   readonly type: string | undefined;
-  /** The keys of that object. */
+  /** The keys of the object that the function returns. */
   readonly keys: readonly string[];
 }
 
-/** Longer texts end with `…`. */
+/** The maximum length of a function's text. Longer texts are cut off with `…`. */
 const lengthMax = 72;
 
 /**
@@ -44,15 +45,21 @@ export function shortExpression(code: (...args: never[]) => unknown): CodeText |
   return isWhole && isShort ? read : { ...read, text: '' };
 }
 
-/** Two lines of a label. */
+/** The maximum length of an expression in a picture: two lines of a label. */
 const expressionLengthMax = 56;
 
 const known = new WeakMap<object, CodeText | undefined>();
 
-/** Finds compiled code in the file that it comes from, and returns the text from there on. */
+/**
+ * Finds the original source of some compiled code, and returns the file's text from that position
+ * on.
+ */
 type FindWritten = (compiled: string) => string | undefined;
 
-/** The last one first: its functions are the most likely ones. */
+/**
+ * The functions that look up original source code. The most recently added one comes first, because
+ * it is the most likely to match.
+ */
 const finders: FindWritten[] = [];
 
 /** Lets labels show functions as they were written, instead of what a compiler has made of them. */
@@ -84,7 +91,7 @@ export function writtenText(source: string): string | undefined {
   return shortened(words.join('').replace(/\s+/g, ' ') + more);
 }
 
-/** The same from the source code. */
+/** Computes a {@link CodeText} from a function's source code as the runtime reports it. */
 export function readSource(source: string): CodeText | undefined {
   const { said, more } = firstStatementOf(plainTokens(tokensOf(source))) ?? {};
   if (said === undefined || /\{\s*\[native code\]\s*\}$/.test(source)) return undefined;
@@ -108,7 +115,10 @@ function returnedObject(parsed: ParsedFunction | undefined): Omit<CodeText, 'tex
   };
 }
 
-/** The name of a guard that stands in a transition: that of the function, or its code. Saved events contain it. */
+/**
+ * The name of an inline guard: the function's name, or else its code. Saved events contain this
+ * name.
+ */
 export function nameOfGuard(guard: (...given: never[]) => unknown): string {
   if (guard.name !== '' && guard.name !== 'guard') return guard.name;
   return sourceText(guard)
@@ -116,15 +126,18 @@ export function nameOfGuard(guard: (...given: never[]) => unknown): string {
     .replaceAll(/\s+/g, ' ');
 }
 
-/** A word of source code. Tokens serve labels only: they also cover TypeScript, and code that is cut off. */
+/**
+ * A token of source code. Tokens are only used for labels, because unlike the parser they also work
+ * for TypeScript and for truncated code.
+ */
 interface Token {
   readonly kind: 'string' | 'number' | 'name' | 'sign';
   readonly text: string;
-  /** Whether a line break stands before it. */
+  /** Whether the token is the first on its line. */
   readonly isFirst: boolean;
-  /** Whether a space or a line break does. */
+  /** Whether a space or a line break precedes the token. */
   readonly isSpaced: boolean;
-  /** Its own spelling. */
+  /** The token as it is written in the source, before normalizing. */
   readonly written: string;
 }
 
@@ -153,7 +166,10 @@ function tokensOf(source: string): readonly Token[] {
   return tokens;
 }
 
-/** A token in the one of its spellings that all compilers are brought to. */
+/**
+ * Normalizes a token, so that it is the same for all compilers: `1_000` becomes `1000`, and `"a"`
+ * becomes `'a'`.
+ */
 function tokenOf(text: string, groups: Readonly<Record<string, string | undefined>>) {
   if (groups.number !== undefined) {
     return { kind: 'number', text: String(Number(text.replaceAll('_', ''))) } as const;
@@ -197,12 +213,15 @@ function plainTokens(tokens: readonly Token[]): readonly Token[] {
   return plain;
 }
 
-/** The first statement of a function without `return`, and a sign if more follow. Other code may follow the function. */
+/**
+ * The tokens of a function's first statement, without `return`, and a marker if more statements
+ * follow. Other code may follow the function in `tokens`.
+ */
 function firstStatementOf(tokens: readonly Token[]) {
   const open = tokens.findIndex(({ text }) => text === '(' || text === '=>');
   if (open < 0) return undefined;
   let at = tokens[open]?.text === '(' ? closingOf(tokens, open) + 1 : open;
-  // The type of the result may stand before the body.
+  // Skip a return type annotation before the body.
   const isBody = (index: number) =>
     tokens[index]!.text === '=>' ||
     (tokens[index]!.text === '{' && tokens[index - 1]!.text !== ':');
@@ -240,7 +259,10 @@ function statementsIn(body: readonly Token[]): readonly (readonly Token[])[] {
   return statements.filter((statement) => statement.length > 0);
 }
 
-/** Whether a token ends a value, so that a bracket behind it is a call and a minus a difference. */
+/**
+ * Whether a token ends a value. If so, a following bracket is a call or an index, and a following
+ * minus is a subtraction.
+ */
 function isValue(token: Token | undefined): boolean {
   if (token === undefined) return false;
   if (token.kind === 'sign') return [')', ']', '}'].includes(token.text);
@@ -271,7 +293,10 @@ function withoutParentheses(tokens: readonly Token[]): readonly Token[] {
 /** Code on one line, with the usual spaces. */
 function printed(tokens: readonly Token[]): string {
   let text = '';
-  /** How many `?` wait for their `:`, before which there is a space. */
+  /**
+   * The number of `?` that still lack their `:`. Such a colon has a space before it, unlike the
+   * colon after a key.
+   */
   let choices = 0;
   for (const [index, { kind, text: own }] of tokens.entries()) {
     const isColon = kind === 'sign' && own === ':';

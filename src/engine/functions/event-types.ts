@@ -14,12 +14,15 @@ import { memoize } from '../../base/maps.ts';
 
 /** The event types that a machine can receive from outside, in document order. */
 interface EventTypes {
-  /** The named types, and then the unnamed ones. */
+  /** All event types: first `named`, then `unnamed`. */
   readonly all: readonly string[];
   readonly named: readonly string[];
   /** The types that only a wildcard matches. */
   readonly unnamed: readonly string[];
-  /** The unnamed types that nothing declares. The real program may send other types instead. */
+  /**
+   * The types in `unnamed` that were guessed because no declaration lists any. The real program may
+   * send other types instead.
+   */
   readonly guessed: readonly string[];
 }
 
@@ -55,7 +58,10 @@ function wildcardPrefixes(types: readonly string[]): readonly string[] {
   return types.filter((type) => type.endsWith('*')).map((type) => type.slice(0, -1));
 }
 
-/** The types with a prefix that the machine's code names, and a generated type unless the code allows no other. */
+/**
+ * Guesses event types for a wildcard: the types with its prefix that the machine's code mentions,
+ * and one generated type unless the code allows no others.
+ */
 function guessTypes(
   machine: AnyStateMachine,
   prefix: string,
@@ -112,7 +118,8 @@ function codeOf(machine: AnyStateMachine): readonly SyntaxNode[] {
       ]),
     ...Object.values(node.states as Record<string, AnyStateNode>).flatMap(usedIn),
   ];
-  // The set grows while it is visited. XState keeps the author's functions in fields of its own.
+  // The set grows during the loop. It includes the fields of functions, where XState's built-in
+  // actions store the author's functions.
   const parts = new Set(usedIn(machine.root as AnyStateNode));
   for (const part of parts) {
     if (typeof part === 'string') parts.add(guards[part]).add(actions[part]);
@@ -124,7 +131,8 @@ function codeOf(machine: AnyStateMachine): readonly SyntaxNode[] {
 
 /** The event types and wildcards that a state and the states in it have transitions for. */
 export function descriptorsOf(node: AnyStateNode): readonly string[] {
-  // XState sends the events of timers, final states and actors itself, but not those that name a route.
+  // Leave out XState's internal events for timers, final states and actors. The event for a `route`
+  // stays, because the program sends it.
   const own = [...node.transitions.keys()].filter(
     (type) => type === routeType || (type !== '' && !isOwnType(type)),
   );

@@ -1,6 +1,6 @@
 /**
- * Asks Node's inspector what JavaScript can't tell about a function: where it is defined, and which variables are
- * around it.
+ * Asks Node's inspector for what JavaScript can't tell about a function: where it is defined, and
+ * which variables it closes over.
  */
 import { memoize } from '../../base/maps.ts';
 import { sourceText } from './function-source.ts';
@@ -49,7 +49,7 @@ interface OuterVariable {
   readonly value: unknown;
 }
 
-/** The variables with these names around a function, except global ones. */
+/** The variables with these names that a function closes over. Global variables are left out. */
 export function variablesAround(code: object, names: readonly string[]): readonly OuterVariable[] {
   return variablesIn(
     inspect(code, ({ scopes }) => scopes()),
@@ -71,7 +71,9 @@ function variablesIn(scopes: readonly Scope[], names: readonly string[]): readon
   });
 }
 
-/** The function, `this` and the arguments of a bound function. None for a built-in one. */
+/**
+ * The target function, `this` and the arguments of a bound function. Empty for a built-in function.
+ */
 export function boundParts(code: object): readonly unknown[] {
   return inspect(code, ({ internal, valueOf }) =>
     ['[[TargetFunction]]', '[[BoundThis]]', '[[BoundArgs]]']
@@ -158,10 +160,12 @@ export function scriptsOfFunctions(): ((code: object) => LoadedScript | undefine
 }
 
 /**
- * Reports each call of some functions, also of built-in ones. All code loses its optimizations once, so this is a last resort.
+ * Reports each call of some functions, including built-in ones. This deoptimizes all code once, so
+ * it is a last resort.
  *
- * @param conditionOf - An expression that says which calls count. All do if it is empty.
- * @param onCall - Returns true once it has seen enough.
+ * @param conditionOf - Returns a breakpoint condition that selects the calls to report. An empty
+ * one selects all.
+ * @param onCall - Returns true to stop further reports.
  * @returns A function that ends the reports.
  */
 export function onCalls(
@@ -206,7 +210,10 @@ function listScripts(): void {
   });
 }
 
-/** The directive at the start of a file, or of the function that a test runner wraps it in. */
+/**
+ * Matches `'use strict'` at the start of a file, or of the function that a test runner wraps the
+ * file in.
+ */
 const strictStart =
   /^(?:#!.*[\r\n]|\(\{"[^"]*":function\([^)]*\)\{|\s|\/\/.*[\r\n]|\/\*(?:(?!\*\/)[^])*\*\/)*['"]use strict['"]/;
 
@@ -264,7 +271,10 @@ function withSession<Result>(use: (call: Call, session: Session) => Result): Res
   }
 }
 
-/** Objects pass to and from the inspector in the global object of the main context. Jest runs tests in another one. */
+/**
+ * The global object of Node's main context, through which objects are passed to and from the
+ * inspector. Jest runs tests in another context.
+ */
 let exchange: { faultline$$exchange?: unknown } | undefined;
 
 function inspect<Result>(object: object, read: (inspected: InspectedFunction) => Result): Result {

@@ -50,9 +50,11 @@ export function isNative(code: object): boolean {
 }
 
 /**
- * Whether the code of a function has a node that passes a test, or can't be parsed.
+ * Whether a function's syntax tree has a node that passes a test. True if the function can't be
+ * parsed.
  *
- * @param words - Each such node is written with one of them. Code that has none isn't parsed, which saves most parsing.
+ * @param words - The source of every matching node must contain one of these words. Code without
+ * any of them isn't parsed, which saves most parsing.
  */
 export function mayContain(
   code: object,
@@ -60,7 +62,7 @@ export function mayContain(
   test: (node: SyntaxNode) => boolean,
 ): boolean {
   const text = sourceText(code);
-  // An escape can spell any name or string.
+  // Also parse code with a backslash, because an escape sequence can spell any name or string.
   if (![...words, '\\'].some((word) => text.includes(word))) return false;
   return parseFunction(code)?.nodes.some(test) ?? true;
 }
@@ -90,13 +92,17 @@ export function mayWrite(code: object): boolean {
 
 /** The name of the first parameter. Undefined if it is destructured, has a default value, or is missing. */
 export function firstParameterName(code: object): string | undefined {
-  // Every check asks this about every function, and most begin with `({ context })`.
+  // A fast path that avoids parsing. Every check asks this about every function, and most begin
+  // with `({ context })`.
   if (/^\(\s*[{)]/.test(sourceText(code))) return undefined;
   const first = parseFunction(code)?.parameters[0];
   return first?.type === 'Identifier' ? first.name : undefined;
 }
 
-/** The text of a function may use what only the code around it allows: `import.meta`, `super` and private fields. */
+/**
+ * The parser must accept syntax that is only valid in a function's original surroundings:
+ * `import.meta`, `super` and private fields.
+ */
 const options: Options = {
   ecmaVersion: 'latest',
   allowImportExportEverywhere: true,
@@ -104,7 +110,10 @@ const options: Options = {
   checkPrivateFields: false,
 };
 
-/** The text is an expression, a method, or a private method. */
+/**
+ * The wrappers that make a function's text parseable as an expression, a method or a private
+ * method.
+ */
 const wrappers = [
   ['(', '\n)'],
   ['({', '\n})'],
@@ -132,14 +141,14 @@ function parseAnyForm(text: string): ParsedFunction | undefined {
 /** How an expression gets its value from an argument: `event.to` in `({ event }) => …` is argument 0, `event`, `to`. */
 export interface ArgumentPath {
   readonly index: number;
-  /** A computed key is undefined. */
+  /** The keys that lead from the argument to the value. A computed key is undefined. */
   readonly keys: readonly (string | undefined)[];
 }
 
 /** A declared variable. */
 interface Binding {
   readonly id: Identifier;
-  /** The index of the argument, or the expression, that its declaration destructures. */
+  /** What the variable's declaration destructures: the index of an argument, or an expression. */
   readonly source: number | SyntaxNode | undefined;
   readonly keys: ArgumentPath['keys'];
 }
@@ -169,7 +178,7 @@ export class ParsedFunction {
     return methods.find(({ kind }) => kind === 'constructor')?.value.params ?? [];
   }
 
-  /** The expressions that it returns. Those of nested functions don't count. */
+  /** The expressions that the function returns. Those of nested functions don't count. */
   get results(): readonly SyntaxNode[] {
     const { root } = this;
     if (isFunction(root) && root.body.type !== 'BlockStatement') return [root.body];
@@ -191,7 +200,7 @@ export class ParsedFunction {
     });
   }
 
-  /** The constant strings in it. */
+  /** The string literals in the function. */
   get strings(): readonly string[] {
     return this.nodes.flatMap((node) => stringIn(node) ?? []);
   }
@@ -244,7 +253,8 @@ export class ParsedFunction {
   bindingOf(variable: Identifier): Binding | undefined {
     let inner: SyntaxNode = variable;
     for (const scope of this.ancestorsOf(variable)) {
-      // The cases of a `switch` declare nothing for the value that it tests.
+      // The discriminant of a `switch` is outside the scope of the variables that its cases
+      // declare.
       const isOutside = scope.type === 'SwitchStatement' && scope.discriminant === inner;
       const found = this.#scopes.get(scope)?.find(({ id }) => id.name === variable.name);
       if (found !== undefined && !isOutside) return found;
@@ -289,7 +299,10 @@ const blocks: ReadonlySet<SyntaxNode['type']> = new Set([
   'ForOfStatement',
 ] as const);
 
-/** The variables that a pattern declares, each with the keys that lead to it. A rest element stands for the whole. */
+/**
+ * The variables that a pattern declares, each with the keys that lead to it. A rest element counts
+ * as the whole destructured value.
+ */
 export function namesIn(
   pattern: SyntaxNode,
   keys: ArgumentPath['keys'] = [],
@@ -347,7 +360,10 @@ function isFunction(node: SyntaxNode): node is SyntaxNode & FunctionNode {
   return 'params' in node;
 }
 
-/** An expression without the nodes that only wrap it: that of `a?.b`, and the `(0, …)` that compilers add. */
+/**
+ * An expression without its wrapper nodes: the chain node around `a?.b`, and the `(0, …)` that
+ * compilers add.
+ */
 export function unwrap(node: SyntaxNode): SyntaxNode {
   if (node.type === 'ChainExpression') return node.expression;
   return node.type === 'SequenceExpression' ? unwrap(node.expressions.at(-1)!) : node;

@@ -28,7 +28,10 @@ export function ignoresKeyOrder(declared: unknown, seen = new Set<unknown>()): b
   return partsOf(declared)?.every((part) => ignoresKeyOrder(part, seen)) ?? false;
 }
 
-/** What else to look at. Undefined if the value itself may read the order. */
+/**
+ * The values inside a declaration that must be examined next. Undefined if the value itself may
+ * read the order of keys.
+ */
 function partsOf(value: object): readonly unknown[] | undefined {
   if (typeof value !== 'function') return isPlain(value) ? Object.values(value) : undefined;
   const { type, check } = value as { readonly type?: unknown; readonly check?: unknown };
@@ -52,13 +55,17 @@ function isClosed(parsed: ParsedFunction | undefined): boolean {
       const parent = parsed.parentOf(variable)!;
       if (variable.name === 'self') return parsed.isDeclaration(variable) || keyOf(parent) === 'id';
       if (!parsed.isFree(variable) || constants.has(variable.name)) return true;
-      // A constant from outside, as in `count < limit`.
+      // An outer variable is harmless if it only yields a primitive, as in `count < limit`, or is a
+      // safe global.
       return becomesPrimitive(parent) || isSafeGlobal(parsed, parent);
     })
   );
 }
 
-/** Syntax that can't show the order. Methods are missing, because setters would see the order of `Object.assign`. */
+/**
+ * The syntax that can't reveal the order of keys. Methods are excluded, because setters would see
+ * the order in which `Object.assign` writes.
+ */
 const harmlessSyntax: ReadonlySet<string> = new Set<SyntaxNode['type']>([
   'ArrayExpression',
   'ArrayPattern',
@@ -95,10 +102,16 @@ const harmlessSyntax: ReadonlySet<string> = new Set<SyntaxNode['type']>([
   'VariableDeclarator',
 ]);
 
-/** The ways from data and from the arguments of an action to other functions. */
+/**
+ * The names through which code can reach other functions from plain data or from an action's
+ * arguments.
+ */
 const escapes = /^(?:constructor|prototype|__\w+__|system|spawn\w*)$/;
 
-/** The functions of `Object` that show the order. A computed key can lead from any record to `Object`. */
+/**
+ * The functions of `Object` that reveal the order of keys. They are checked by name, because a
+ * computed key can lead from any record to `Object`.
+ */
 const orderReaders = ['keys', 'values', 'entries', 'getOwnPropertyNames'];
 
 function isHarmlessSyntax(node: SyntaxNode): boolean {
@@ -119,14 +132,20 @@ function isSelfParameter(parsed: ParsedFunction, node: SyntaxNode): boolean {
 
 const constants: ReadonlySet<string> = new Set(['undefined', 'Infinity', 'NaN']);
 
-/** Whether an expression gives a number, a text or a boolean, whatever its operands are, without passing one to the other. */
+/**
+ * Whether an expression always gives a number, a string or a boolean, without passing one operand
+ * to a method of the other.
+ */
 function becomesPrimitive(node: SyntaxNode): boolean {
   if (node.type === 'UnaryExpression') return node.operator === '-' || node.operator === '+';
   if (node.type === 'BinaryExpression') return !['in', 'instanceof'].includes(node.operator);
   return node.type === 'TemplateLiteral';
 }
 
-/** Whether a member of a global object doesn't show the order, or is used in a way that hides it again. */
+/**
+ * Whether a member of a global object, such as `Math.max`, doesn't reveal the order of keys, or is
+ * used in a way that discards the order.
+ */
 function isSafeGlobal(parsed: ParsedFunction, member: SyntaxNode): boolean {
   const name = dottedName(member) ?? '';
   if (name.startsWith('Math.')) return true;

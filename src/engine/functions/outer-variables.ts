@@ -31,10 +31,16 @@ export function writesText(variable: string): string {
 }
 
 /**
- * The names of the variables outside some charts and properties that their functions both change and read.
+ * The names of the outer variables that the functions of some charts and properties both change and
+ * read.
  *
- * A search computes each step once and doesn't store these variables, so computing a step twice reveals only those that change
- * its result at once. This finds the others, unless a helper hides them: JavaScript gives no access to a function's scope.
+ * A search computes each step once and doesn't store these variables. Computing a step twice only
+ * reveals variables that change its result immediately. This function finds the others, unless a
+ * helper hides them, because JavaScript gives no access to a function's scope.
+ *
+ * A search computes each step once and doesn't store these variables, so computing a step twice
+ * reveals only those that change its result at once. This finds the others, unless a helper hides
+ * them: JavaScript gives no access to a function's scope.
  *
  * Cost: parses the functions that may write to anything.
  */
@@ -97,7 +103,10 @@ export const outerUses = memoize((code: object): OuterUses => {
   return uses;
 });
 
-/** Whether a function uses an outer variable only as in `name().counts[0]++`, and ignores the result. */
+/**
+ * Whether a function only uses an outer variable as a coverage counter, as in `name().counts[0]++`,
+ * and ignores the result.
+ */
 export function onlyCountsIn(code: object, name: string): boolean {
   const parsed = parseFunction(code);
   if (parsed === undefined) return false;
@@ -112,7 +121,10 @@ export function onlyCountsIn(code: object, name: string): boolean {
 
 const listWriters = ['push', 'pop', 'shift', 'unshift', 'splice'];
 const mapWriters = ['getOrInsert', 'getOrInsertComputed'];
-/** Pure functions have these names too, but their result is used. */
+/**
+ * The methods that change a Set or a Map. Pure functions can have the same names, so a call only
+ * counts as a write if its result is unused.
+ */
 const collectionWriters = ['add', 'set', 'delete', 'clear'];
 
 /** The expression that changes a variable or a part of it at this place. */

@@ -14,12 +14,12 @@ import {
 } from './function-source.ts';
 
 /**
- * Finds the modules that may read a clock or a source of random values while they are loaded. Their constants can then differ
- * from one load to the next.
+ * Finds the modules that may read a clock or a source of random values while they are loaded. Their
+ * constants can then differ from one load to the next.
  *
- * @param sources - The code of modules that may import each other. If one can't be parsed, the name of such a source anywhere
- * in it counts.
- * @returns Some of the sources.
+ * @param sources - The code of modules that may import each other. A module that can't be parsed
+ * counts if it mentions a clock or a source of random values anywhere.
+ * @returns The entries of `sources` that may do so.
  */
 export function findRandomAtLoad(sources: readonly string[]): readonly string[] {
   const parse = (source: string) =>
@@ -51,7 +51,10 @@ function isSource(node: SyntaxNode): boolean {
   return node.type === 'CallExpression' && sourceNames.test(dottedName(node.callee) ?? '');
 }
 
-/** The name of the function that runs a node when it is called, if it has one. */
+/**
+ * The name of the enclosing function whose call runs a node. Empty if the node is at the top level
+ * or in a deferred callback.
+ */
 function functionNamesAround(parsed: ParsedFunction, node: SyntaxNode): readonly string[] {
   const around = functionAround(parsed, node);
   if (around === parsed.root || isDeferred(parsed, around)) return [];
@@ -66,7 +69,7 @@ const deferring =
 /**
  * Whether a node runs while its module is loaded.
  *
- * @param followed - The functions on the way here, which may call themselves.
+ * @param followed - The names of the functions that were already followed, to stop at recursion.
  */
 function runsAtLoad(
   parsed: ParsedFunction,
@@ -96,7 +99,8 @@ function functionAround(parsed: ParsedFunction, node: SyntaxNode): SyntaxNode {
 function isDeferred(parsed: ParsedFunction, code: SyntaxNode): boolean {
   const parent = parsed.parentOf(code)!;
   if (parent.type === 'CallExpression') return deferring.test(parsed.textOf(unwrap(parent.callee)));
-  // Jest wraps a module in a field whose name has angle brackets.
+  // Jest wraps a whole module in a field whose name has angle brackets. That function isn't
+  // deferred.
   return 'key' in parent && keyOf(parent)?.includes('<') !== true;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Finds a `Date.now` that the user's code has saved before a check, as in `const clock = { now: Date.now }`. The command
- * replaces that function before it loads a spec. The library comes too late for that, so such code would read the computer's
- * clock, which hardly moves during a check.
+ * Finds a `Date.now` that the user's code has saved before a check, as in `const clock = { now:
+ * Date.now }`. The command-line tool replaces `Date.now` before it loads a spec. The library is
+ * only called after the spec has loaded, so such code would read the computer's clock, which hardly
+ * moves during a check.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { memoize } from '../../base/maps.ts';
@@ -20,12 +21,18 @@ import { declaredCode, runFunctionsIn } from './outer-variables.ts';
 
 /** The most functions that are inspected. Each takes a session of the inspector, and a package can have thousands. */
 const functionsMax = 2000;
-/** If code uses an object as a whole, this many of its levels and fields are searched for functions. */
+/**
+ * The limits for searching an object for functions: how many levels deep, and how many fields per
+ * object.
+ */
 const looked = { levels: 3, fields: 50 };
-/** The code of Node and of XState reads no clock for a step. */
+/** Matches the scripts of Node and XState, which never read a clock as part of a step. */
 export const trustedScripts = /^node:|[\\/]node_modules[\\/]xstate[\\/]/;
 
-/** The built-in `Date` and `Date.now` that the functions of a model can get at through their helpers. They may never call them. */
+/**
+ * The built-in `Date` and `Date.now` functions that a model's functions can reach through their
+ * helpers, whether or not they ever call them.
+ */
 export function savedClocksOf(model: Model): readonly object[] {
   const scriptOf = areClocksTaken() ? undefined : scriptsOfFunctions();
   if (scriptOf === undefined) return [];
@@ -47,7 +54,7 @@ export function savedClocksOf(model: Model): readonly object[] {
 export function watchSavedClocks(clocks: readonly object[]): () => void {
   let isCalled = false;
   const functions = clocks.flatMap((clock) => [clock, memberOf(clock, 'now') ?? []]).flat();
-  // With arguments, `Date` only converts a time.
+  // With arguments, `Date` only converts a given time and doesn't read the clock.
   const conditionOf = (code: object) => (nameOf(code) === 'Date' ? 'arguments.length === 0' : '');
   const end = onCalls(functions, conditionOf, () => (isCalled ||= isInStep()));
   return () => {
@@ -106,7 +113,7 @@ function functionsIn(value: unknown, levels: number): readonly object[] {
 
 function partsOf(object: object): readonly unknown[] {
   if (Array.isArray(object)) return object.slice(0, looked.fields);
-  // A subclass may have changed `values`.
+  // Only iterate a plain Map or Set, because a subclass may have overridden `values`.
   const prototype: unknown = Object.getPrototypeOf(object);
   if (
     (prototype === Map.prototype || prototype === Set.prototype) &&

@@ -26,7 +26,8 @@ export function mayWriteOutside(code: unknown): boolean {
 /** Whether a function defines another one that may change something outside itself, such as a variable of the first. */
 export function mayDefineWriter(code: unknown): boolean {
   const parsed = parseFunction(code);
-  // A bound function hides its code. Its tests are still read one by one.
+  // A bound function hides its code, so assume that it defines no writer. The tests that it passes
+  // to a view are still analyzed one by one.
   if (parsed === undefined) return false;
   return parsed.nodes.some(
     (node) =>
@@ -39,7 +40,10 @@ export function hidesWrites(declared: unknown): boolean {
   return hasCode(declared, hidingWords, isHiding);
 }
 
-/** Like {@link hidesWrites}, for the code of a module. True if it has such a word and can't be parsed. */
+/**
+ * Like {@link hidesWrites}, for the code of a module. Also true if the code contains one of
+ * `hidingWords` and can't be parsed.
+ */
 export function moduleHidesWrites(code: string): boolean {
   if (!hidingWords.some((word) => code.includes(word))) return false;
   return parseSource(`async () => {${code}\n}`)?.nodes.some(isHiding) ?? true;
@@ -52,9 +56,9 @@ function isHiding(node: SyntaxNode): boolean {
 }
 
 /**
- * Proves that a test does nothing but return a value: it writes only to its own variables, and calls only methods that
- * change nothing, on what it gets as arguments. An object from outside may have other methods of these names, so it only
- * reads those.
+ * Proves that a function is pure: it only writes to its own variables, and only calls non-mutating
+ * methods of its arguments. It may read an outer object but not call its methods, because these
+ * could be different methods with the same names.
  *
  * @returns False unless this is certain. A function that calls a helper may well be pure.
  */
@@ -77,7 +81,7 @@ const readers = new Set(
   ),
 );
 
-/** The methods that change nothing, but call an argument. */
+/** The methods that change nothing, but call a function that they get as an argument. */
 const iterators = new Set(
   'every filter find findIndex findLast flatMap map reduce some'.split(' '),
 );
@@ -95,7 +99,10 @@ function mayCallHelper(node: SyntaxNode): boolean {
   return node.arguments[0]?.type !== 'ArrowFunctionExpression';
 }
 
-/** Whether a value from outside is only compared or computed with, so that none of its methods gets data of the test. */
+/**
+ * Whether an outer value is only compared or used in arithmetic, so that none of its methods gets
+ * data from the function.
+ */
 function isOnlyRead(parsed: ParsedFunction, value: SyntaxNode): boolean {
   const use = parsed.parentOf(value)!;
   switch (use.type) {
@@ -112,7 +119,7 @@ function isOnlyRead(parsed: ParsedFunction, value: SyntaxNode): boolean {
     case 'CallExpression': {
       if (use.callee !== value) return readers.has(keyOf(use.callee) ?? '') || isOfMath(use.callee);
       if (pureGlobals.test(dottedName(value) ?? '')) return true;
-      // As in `view.process('primary')`.
+      // Allow a view's methods with a literal argument, as in `view.process('primary')`.
       const isOfView = isCallOf(use, 'hasTag', 'matches', 'monitor', 'process');
       return isOfView && use.arguments[0]?.type === 'Literal' && isOnlyRead(parsed, use);
     }
@@ -149,7 +156,10 @@ function writesOutside(parsed: ParsedFunction | undefined): boolean {
   return known.get(parsed)!;
 }
 
-/** Whether a method is called on a list that is made for it, as in `[...items].sort()`. */
+/**
+ * Whether a method is called on an array literal, as in `[...items].sort()`, so that it changes no
+ * existing list.
+ */
 function isOnNewValue(callee: SyntaxNode): boolean {
   const method = unwrap(callee);
   return method.type === 'MemberExpression' && method.object.type === 'ArrayExpression';
