@@ -45,7 +45,10 @@ export class LiveChart {
   /** The pending timers, by handle. */
   #timers = new Map<number, PendingTimer>();
   #handles = 0;
-  /** The id that the chart has given to the timer that XState is starting. XState records a random one if it has none. */
+  /**
+   * The id that the chart has given to the timer that XState is starting. It is kept here because
+   * XState records a random id for a timer without one.
+   */
   #givenId: string | undefined;
   #error: unknown;
 
@@ -103,7 +106,8 @@ export class LiveChart {
   }
 
   /**
-   * What the chart would emit for an event, without taking the step. What its actors cause later is missing.
+   * The events that the chart would emit for an event, without taking the step. Events that its
+   * actors cause later aren't included.
    *
    * Cost: 15-55 µs, as XState builds an actor.
    */
@@ -116,7 +120,10 @@ export class LiveChart {
     );
   }
 
-  /** The event that a running timer causes, and an id that is the same after a restart. That of `after` names the state. */
+  /**
+   * The event that a running timer sends, and an id that stays the same after a restart. The id of
+   * an `after` timer names its state.
+   */
   timer(name: string): { readonly id: string; readonly event: EventObject } | undefined {
     const found = [...this.#timers.values()].find((timer) => timer.name === name);
     return found && { id: found.id, event: found.event.event };
@@ -236,7 +243,7 @@ export async function xstateTestModel() {
 interface PendingTimer {
   /** XState's record of the timer. */
   readonly event: ScheduledEvent;
-  /** The id that a check gives it. */
+  /** The id that the timer has in a check. */
   readonly id: string;
   readonly name: string;
   readonly callback: () => void;

@@ -62,7 +62,10 @@ export function publicStart(
 /** All copies of a chart share a table, so the keys of all their states are comparable. */
 const tableOfChart = memoize((_config: object) => new ValueTable());
 
-/** Takes a step, at this time if it turns out to read the clock. Without a time, that is an error. */
+/**
+ * Takes a step without a clock, and repeats it at the time `now` if it turns out to read the clock.
+ * If `now` is undefined, reading the clock is an error.
+ */
 export function stepReading(
   now: number | undefined,
   take: () => LocalStep,
@@ -128,13 +131,13 @@ export function publicStep(
 
 interface Copy {
   readonly machine: AnyStateMachine;
-  /** The same machine, run by the process, for `initialTransition` only. */
+  /** The chart as this process runs it, only for use with `initialTransition`. */
   readonly initialMachine: AnyStateMachine;
-  /** The same machine, run by the process, for `transition` only. */
+  /** The chart as this process runs it, only for use with `transition`. */
   readonly stepMachine: AnyStateMachine;
-  /** The parts that the last step has passed. */
+  /** The states and transitions that the last step has visited. */
   readonly parts: PassedParts;
-  /** The effects of a step, apart from those that report its parts. */
+  /** The effects of a step, without the marker actions that report its states and transitions. */
   effectsIn(executed: readonly Executable[]): readonly Executable[];
 }
 

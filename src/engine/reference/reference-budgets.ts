@@ -73,7 +73,10 @@ export function withWorkSpent(
   return { ...state, used };
 }
 
-/** The state after a clock has gained or lost some ticks. An error is spent with the first of its `ticksPerError` ticks. */
+/**
+ * The state after a clock has gained or lost some ticks. One unit of the drift budget covers
+ * `ticksPerError` ticks, and is spent with the first of them.
+ */
 export function spendDrift(
   model: Model,
   state: ReferenceState,

@@ -88,7 +88,9 @@ export function lostInCrash(
   return { ...rest, inFlight: [...rest.inFlight, newMessage(model, from, { ...message, to })] };
 }
 
-/** The state with a request ahead of those that its client has sent later. */
+/**
+ * The state after inserting a resent request ahead of the requests that its client has sent since.
+ */
 function withResent(
   model: Model,
   state: ReferenceState,

@@ -18,7 +18,10 @@ import { crashed } from './reference-faults.ts';
 /** How a crash interrupts a step. */
 export type StepCut = Omit<CutStep, 'action'>;
 
-/** The whole first step (undefined), and every way in which a crash can interrupt it. */
+/**
+ * The variants of a process's first step: undefined for the complete step, and then every way in
+ * which a crash can interrupt it.
+ */
 export function firstStepsOf(
   model: Model,
   started: Emitted,
@@ -37,7 +40,7 @@ export function cutsDuring(
   action: Action,
   started: (action: Action) => StartedStep | undefined,
 ): readonly Action[] {
-  // Only in a set does a duplicate start a step.
+  // A duplicate only starts a step in a `set` network. Elsewhere it just copies the message.
   const isCopied = action.kind === 'duplicate' && !deliversDuplicate(model, action);
   if (!isStep(action) || isCopied) return [];
   if ('from' in action && isClosing(model, { ...action, to: action.process })) return [];
@@ -57,9 +60,12 @@ type StepEffect =
   | {
       readonly kind: 'emission';
       readonly emission: Emission;
-      /** Its position among the messages of the step, counted from 1; 0 for an observation. */
+      /**
+       * The emission's position among the messages of the step, counted from 1; 0 for an
+       * observation.
+       */
       readonly message: number;
-      /** Whether it is an observation that a monitor handles. */
+      /** Whether the emission is an observation that a monitor handles. */
       readonly isHeard: boolean;
     };
 
@@ -123,7 +129,10 @@ function cutsOf(model: Model, started: StartedStep): StepCut[] {
   });
 }
 
-/** Whether no queue gets a message without those before it. */
+/**
+ * Whether a subset of a step's messages respects fifo order: if a message was sent, so were all
+ * earlier messages for the same queue.
+ */
 function isInOrder(
   model: Model,
   from: string,

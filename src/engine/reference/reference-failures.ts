@@ -20,7 +20,10 @@ import {
 } from '../system/sessions.ts';
 import type { Context, ReferenceProcess, ReferenceState } from './reference-state.ts';
 
-/** The IDs of the timers of a process that are failures in a state: see the option `failures` of roles. */
+/**
+ * The IDs of a process's timers whose firing counts as a failure in a state: see the option
+ * `failures` of roles.
+ */
 export function failingTimers(state: ReferenceState, process: ReferenceProcess): readonly string[] {
   return process.state.timers
     .filter((timer) => mayFail(process, timer))
@@ -43,7 +46,10 @@ export function mayFail(
   return isFailureTimer(declaration, vocabularyOf(declaration.chart).timerName(timer));
 }
 
-/** The state after the restart of a client has turned its sessions into orphans. */
+/**
+ * The state after a client's restart has orphaned its sessions, so that they get no more
+ * heartbeats.
+ */
 export function withOrphans(state: ReferenceState, client: string): ReferenceState {
   const processes = state.processes.map((process) => {
     const { id, failures } = process.declaration;
@@ -54,7 +60,10 @@ export function withOrphans(state: ReferenceState, client: string): ReferenceSta
   return { ...state, processes };
 }
 
-/** The state after servers have noted that the receiver of a message may speak for a restarted client. */
+/**
+ * The state after servers have recorded that the receiver of a message may now forward requests for
+ * a restarted client.
+ */
 export function withRelays(
   model: Model,
   state: ReferenceState,
@@ -72,7 +81,7 @@ export function withRelays(
 }
 
 /**
- * The sessions that the restart of a client turns into orphans.
+ * The sessions that get no more heartbeats after the restart of a client.
  *
  * @param failed - The IDs of the timers that still got heartbeats before the restart.
  */
@@ -89,12 +98,15 @@ function sessionsOf(
   return wake === undefined ? all.filter(isAbandoned) : [];
 }
 
-/** The sessions of a process, and its orphans. */
+/** All sessions of a process, and those whose client has restarted. */
 export function sessionsAt({ declaration, state, orphans }: ReferenceProcess): Sessions {
   return { all: sessionsIn(declaration, state), orphans };
 }
 
-/** The orphans of a process after its step, which may handle a message. */
+/**
+ * The sessions of a process whose client has restarted, after a step of the process. `message` is
+ * the message that the step handles, if any.
+ */
 export function orphansAfterStep(
   process: ReferenceProcess,
   step: LocalStep,
@@ -119,7 +131,7 @@ export function awaitedFor(
   return [...awaited].filter((id) => id !== declaration.id);
 }
 
-/** Whether the heartbeats of another process arrive, and their answers too. */
+/** Whether a process gets the heartbeats of `other`, and `other` gets the replies. */
 function isHeard(
   { processes, partition }: ReferenceState,
   { declaration: { id, suspectsPaused } }: ReferenceProcess,

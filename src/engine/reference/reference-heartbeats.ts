@@ -14,7 +14,10 @@ import {
 import { awaitedFor, failingTimers, mayFail } from './reference-failures.ts';
 import type { ReferenceModel, ReferenceProcess, ReferenceState } from './reference-state.ts';
 
-/** Undefined unless the model is timed, and the running timer with this ID belongs to a session. */
+/**
+ * The timing of the heartbeats that renew a running timer. Undefined unless the model is timed and
+ * the timer belongs to a session.
+ */
 function heartbeatsFor(
   model: ReferenceModel,
   process: ReferenceProcess,
@@ -47,7 +50,10 @@ export function isRenewed(model: ReferenceModel, process: ReferenceProcess, id: 
   );
 }
 
-/** Whether a timer that is a failure stays at its full duration. */
+/**
+ * Whether a session timer never counts down, because its heartbeats always arrive in time and no
+ * fault can stop them.
+ */
 export function isPinned(model: ReferenceModel, process: ReferenceProcess, id: string): boolean {
   const heartbeats = heartbeatsFor(model, process, id);
   return heartbeats?.areInTime === true && !heartbeats.mayStop;
@@ -56,7 +62,7 @@ export function isPinned(model: ReferenceModel, process: ReferenceProcess, id: s
 /**
  * The ticks that one of the {@link unorderedTimers} has left after a tick.
  *
- * @param left - Those that an ordinary timer would have left.
+ * @param left - The ticks that an ordinary timer would have left.
  */
 export function ticksOfUnordered(
   model: ReferenceModel,
@@ -70,7 +76,10 @@ export function ticksOfUnordered(
   );
 }
 
-/** A process after its step, with the limits of its sessions. It still has those from before the step. */
+/**
+ * Updates `limits`, the ticks until each session timer must fire, for a process that has just taken
+ * a step.
+ */
 export function withLimitsAfterStep(
   model: ReferenceModel,
   state: ReferenceState,
@@ -111,7 +120,10 @@ export function withHeartbeats(
   return { ...after, processes };
 }
 
-/** Under the rules of older traces, a timer has no limit, and starts anew when its heartbeats stop or resume. */
+/**
+ * Restarts the session timers whose heartbeats have stopped or resumed. This is the rule for older
+ * traces, in which these timers have no deadline.
+ */
 function restartedIfChanged(
   model: ReferenceModel,
   state: ReferenceState,
@@ -126,7 +138,11 @@ function restartedIfChanged(
   return { ...process, ticks: { ...process.ticks, ...Object.fromEntries(restarted) } };
 }
 
-/** @param changeOf - Tells what has happened to a timer, and which ID it had before. */
+/**
+ * Updates `limits`, the ticks until each session timer of a process must fire.
+ *
+ * @param changeOf - Says what has happened to a timer, and which ID it had before.
+ */
 function withLimits(
   model: ReferenceModel,
   state: ReferenceState,
@@ -156,8 +172,8 @@ function withLimits(
     });
     if (limit !== undefined) limits[id] = limit;
     if (symbols === undefined || cause === 'started') continue;
-    // A zone has no ticks that could renew the timer, so that is done when the heartbeats stop. If they have only just
-    // resumed, none has been sent.
+    // The zone search has no ticks that could renew the timer, so the timer is renewed when the
+    // heartbeats stop. If they have only just resumed, none has been sent yet.
     const since = old === undefined ? process.resumed?.[before] : 0;
     if (limit === undefined && since !== undefined) resumed[id] = since;
     const stops = old === undefined && limit !== undefined;

@@ -116,7 +116,10 @@ export function networkFault(
   }
 }
 
-/** The state after a request of a restarted client has overtaken those of its earlier lives. Undefined if it can't. */
+/**
+ * The state after a request of a restarted client has overtaken the requests that it sent before
+ * the restart. Undefined if it can't.
+ */
 function overtaken(
   model: Model,
   state: ReferenceState,
@@ -136,7 +139,10 @@ function overtaken(
   return after && { ...state, inFlight: [...others, ...after] };
 }
 
-/** The messages in the queue to which a message belongs. Without queues, all from its sender to its receiver. */
+/**
+ * The messages in the queue to which a message belongs. In a network without queues, all messages
+ * from its sender to its receiver.
+ */
 export function queueFor(
   model: Model,
   state: ReferenceState,

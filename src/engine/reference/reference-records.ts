@@ -26,7 +26,6 @@ export class StateKeys {
     this.#model = model;
   }
 
-  /** The key of a state. */
   of({ processes, inFlight, used, partition, monitors, phases, time }: ReferenceState): string {
     const numbered = inFlight.map(({ from, to, message, key, due, isReceived }) => {
       const queue = queueIndex(this.#model, { type: message.type, from, to });
@@ -63,12 +62,15 @@ export class StateKeys {
   }
 }
 
-/** What is durable, as text: equal exactly for equal data. */
+/** A text key for a durable context: equal exactly for equal data. */
 export function diskText(durable: Context): string {
   return durable === emptyDisk ? 'empty' : canonical(durable, 'what is durable');
 }
 
-/** When the timers fire, as text. Of those that are due, only the order matters. */
+/**
+ * A text key for the running timers of a process. Among the timers that are due, only the order
+ * matters.
+ */
 function clockText(process: ReferenceProcess): string {
   const { ticks, order } = process;
   const due = [...new Set(Object.values(ticks).filter((left) => left <= 0))].sort(
@@ -97,7 +99,7 @@ export class TimerNames {
 
   /** The name of a timer in the chart of a process. */
   nameOf({ declaration: { chart } }: ReferenceProcess, timer: Timer): string {
-    // Log rules can change the chart of the model.
+    // The rules for following a log can give a process another chart than the one in the model.
     if (!this.#words.has(chart)) this.#words.set(chart, vocabularyOf(chart));
     return (this.#words.get(chart) as Vocabulary).timerName(timer);
   }

@@ -21,7 +21,10 @@ export function isClosing(
   return closesConnection(model, { type, to });
 }
 
-/** Whether a server that sends a message to a client would still send it on a closed connection. */
+/**
+ * Whether a server's reply to a client would go to a closed connection, because the client's
+ * `connectionClosed` is still in flight.
+ */
 export function isClosed(model: Model, state: ReferenceState, server: string, client: string) {
   return state.inFlight.some(
     (one) => one.from === client && one.to === server && isClosing(model, one),
@@ -50,7 +53,8 @@ export function withClosedConnections(
 }
 
 /**
- * The state after the restart of a client has marked its messages to roles with sessions: see `needsMarks`.
+ * The state after marking a restarted client's messages in flight as sent before the restart. Only
+ * messages to roles with sessions are marked: see `needsMarks`.
  *
  * @param sent - Makes a message that is newly in flight.
  */
@@ -69,7 +73,7 @@ export function withMarkedMessages(
     const { message, key } = sent({ ...one.message, ...markOf(client), to: one.to });
     return { ...one, message, key };
   });
-  // A set may hold the marked message already, and keeps the older one.
+  // A `set` network may already hold the marked message, and then keeps the older copy.
   const isFirst = ({ key }: ReferenceMessage, at: number) =>
     model.network.order !== 'set' ||
     inFlight[at] === state.inFlight[at] ||
@@ -83,13 +87,19 @@ export function isOverdue({ symbols }: ReferenceModel, process: ReferenceProcess
   return lifetimesIn(process, process.ticks).some(([id]) => symbols.isOverdue(process, id));
 }
 
-/** The ticks that are left of the lifetimes that requests test, by the IDs of their timers. */
+/**
+ * The remaining ticks of a server's expiring keys, by the IDs of their timers: see
+ * `ServerTraits.expiresOnRequest`.
+ */
 export function lifetimesIn({ declaration }: ReferenceProcess, ticks: ReferenceProcess['ticks']) {
   const isLifetime = declaration.server?.expiresOnRequest;
   return isLifetime === undefined ? [] : Object.entries(ticks).filter(([id]) => isLifetime(id));
 }
 
-/** The field `isOverdue` of a process once its timers have these ticks left. It lasts while a lifetime is due. */
+/**
+ * The field `isOverdue` of a process whose timers have these ticks left. It stays true as long as
+ * an expired key hasn't been removed.
+ */
 export function stillOverdue(process: ReferenceProcess, ticks: ReferenceProcess['ticks']) {
   if (process.isOverdue !== true) return {};
   return { isOverdue: lifetimesIn(process, ticks).some(([, left]) => left <= 0) };

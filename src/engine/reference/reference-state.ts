@@ -11,14 +11,23 @@ import type { SessionTimer } from '../system/failures.ts';
 /** The context of a chart. */
 export type Context = Readonly<Record<string, unknown>>;
 
-/** A model whose states may have symbols in place of times and counters: see ADR 36. */
+/**
+ * A model for the reference interpreter. In the zone search, its states have symbolic values in
+ * place of times and counters: see ADR 36.
+ */
 export interface ReferenceModel extends Model {
   readonly symbols?: SymbolRules;
 }
 
-/** All that the reference has to know about data with symbols. Apart from these rules, it only moves symbols around. */
+/**
+ * The operations that the reference interpreter needs on data with symbolic times and counters.
+ * Apart from these, it only copies such values.
+ */
 export interface SymbolRules {
-  /** The step of a process or a monitor. Its requests to ready-made servers are valid. */
+  /**
+   * Computes the step of a process or a monitor. The step's requests to ready-made servers have
+   * already been validated.
+   */
   step(
     owner: ProcessDeclaration | MonitorDeclaration,
     from: LocalState | undefined,
@@ -28,10 +37,13 @@ export interface SymbolRules {
   isNext(process: ReferenceProcess, id: string, failures: readonly string[]): boolean;
   /** Whether the time at which the timer with this ID was due has passed. */
   isOverdue(process: ReferenceProcess, id: string): boolean;
-  /** Whether a deadline of a process, or a number of ticks, is more than so many ticks away. */
+  /**
+   * Whether a symbolic deadline of a process, or a plain number of ticks, is more than `ticks`
+   * ticks away.
+   */
   isBeyond(process: ReferenceProcess, deadline: number, ticks: number): boolean;
   isSameData(one: unknown, other: unknown): boolean;
-  /** The model with its own tick and its drift. */
+  /** The model as declared, with its original tick length and drift. */
   readonly declared: Model;
 }
 
@@ -46,36 +58,45 @@ export interface ReferenceProcess {
   /** The durable context. Undefined while the process is up. */
   readonly wake: { readonly recovered: Context } | undefined;
   readonly paused: boolean;
-  /** The index of the input with which it started. */
+  /** The index of the input with which the process started. */
   readonly input: number;
   /**
-   * The ticks until each running timer is due, by timer ID; negative for those that were due before.
-   * Empty unless timeouts are timed.
+   * The ticks until each running timer is due, by timer ID; negative for overdue timers. Empty
+   * unless timeouts are timed.
    */
   readonly ticks: Readonly<Record<string, number>>;
-  /** The limits of the timers of sessions, by timer ID: see `heartbeats.ts`. */
+  /** The ticks until each session timer must fire, by timer ID: see `heartbeats.ts`. */
   readonly limits?: Readonly<Record<string, number>>;
-  /** In a state with symbols: when the heartbeats have resumed that renew a timer, by timer ID. */
+  /**
+   * Only in the zone search: the time at which each session timer's heartbeats resumed, by timer
+   * ID.
+   */
   readonly resumed?: Readonly<Record<string, number>>;
   /** The IDs of the timers in `ticks`, in the order in which they were started. */
   readonly order: readonly string[];
   /**
-   * The possible offsets of its clock from true time, in ticks, ascending. Its timers cannot
-   * distinguish them. In a model with clocks, there is exactly one.
+   * The possible offsets of the process's clock from true time, in ticks, ascending. Its timers
+   * cannot distinguish them. In a model with clocks, there is exactly one.
    */
   readonly offsets: readonly number[];
-  /** In a state with symbols, what properties see on its clock. */
+  /** Only in the zone search: the symbolic time that properties see on the process's clock. */
   readonly shownTime?: number;
-  /** See `ClockReading.isWatched`. */
+  /**
+   * Whether a step at the horizon has depended on the clock, so that the process might act
+   * differently later.
+   */
   readonly isWatched?: boolean;
   /**
-   * For each running timer that awaits processes, those that have crashed or lost a message since it was started. Empty
-   * unless timeouts are accurate.
+   * For each running timer, the processes that have crashed or lost a message since the timer
+   * started. Empty unless timeouts are accurate and the timer awaits processes.
    */
   readonly suspects: Readonly<Record<string, readonly string[]>>;
   /** The sessions whose client has restarted. */
   readonly orphans: readonly SessionTimer[];
-  /** See `Clock.isOverdue`. In a state with symbols, the deadlines tell. */
+  /**
+   * Whether a key in a server has expired while the server was down or paused. The zone search uses
+   * deadlines instead.
+   */
   readonly isOverdue?: boolean;
 }
 
@@ -86,9 +107,12 @@ export interface ReferenceMessage {
   readonly message: EventData;
   /** Identifies the message: equal for equal messages between the same two processes. */
   readonly key: string;
-  /** The ticks until it is due; Infinity when delays are unlimited. */
+  /** The ticks until the message is due; Infinity when delays are unlimited. */
   readonly due: number;
-  /** Whether it was received, although the network keeps it. Recorded only if timeouts are accurate. */
+  /**
+   * Whether the message was received, in a network that keeps it in flight afterwards. Recorded
+   * only if timeouts are accurate.
+   */
   readonly isReceived: boolean;
 }
 
@@ -101,11 +125,16 @@ export interface ReferenceState {
   readonly used: Readonly<Record<string, number>>;
   readonly partition: Partition | undefined;
   readonly monitors: readonly LocalState[];
-  /** For each monitor, whether it has cooled an odd number of times within a step: see `MonitorTable.phaseOf`. */
+  /**
+   * For each monitor, a bit that flips whenever one step leaves the states tagged `hot` and enters
+   * one again: see `MonitorTable.phaseOf`.
+   */
   readonly phases?: readonly boolean[];
   /** The ticks of true time since the start. Present only if the model has clocks. */
   readonly time?: number;
-  /** What all clocks show in a state that explains a log: the time of the last event. */
+  /**
+   * The time on all clocks while the interpreter follows a log: the time of the last logged event.
+   */
   readonly loggedNow?: number;
   /**
    * The latest `loggedNow` so far. Properties see this time, because the events of different processes can be logged

@@ -1,6 +1,6 @@
 /**
- * The states of the reference interpreter, and the steps in which a chart runs. It uses plain objects and no tables, so
- * that it can verify the fast search independently. `reference.ts` adds crashes, partitions and time.
+ * The steps of the reference interpreter in which a chart runs: deliveries, timeouts, stimuli,
+ * answers of actors and restarts.
  */
 import type { Model } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
@@ -49,7 +49,7 @@ import {
   type ActionOnMessage,
 } from './reference-network.ts';
 
-/** A step of a chart, and what it has to do with the clock. */
+/** A step of a chart, and whether it depends on the clock. */
 interface ChartStep {
   readonly step: LocalStep;
   readonly readsClock: boolean;
@@ -87,7 +87,7 @@ export interface Emitted {
   readonly state: ReferenceState;
   readonly process: ReferenceProcess;
   readonly step: LocalStep;
-  /** The stimulus that it handles, or the message with its sender. */
+  /** The stimulus that the step handles, or the message with its sender. */
   readonly message?: EventData;
 }
 
@@ -113,8 +113,8 @@ export function emitAll(model: Model, { state, process, step, message }: Emitted
 }
 
 /**
- * Applies one event that a process emits: sends a message, or tells the monitors an observation. `passed` collects the
- * states that the step goes through.
+ * Applies one event that a process emits: sends a message, or passes an observation to the
+ * monitors. `passed` collects the states that the step goes through.
  */
 export function pass(
   model: ReferenceModel,
@@ -141,8 +141,8 @@ export function pass(
 }
 
 /**
- * The last of the states that a step passes. Its monitors remember the violation that they passed, and whether they left
- * the states tagged `hot`.
+ * The state after a step, given all states that it went through. A monitor that went through a
+ * violation stays there, and its phase flips if it left the states tagged `hot` and returned.
  */
 export function afterStep(passed: readonly ReferenceState[]): ReferenceState {
   const last = passed.at(-1) as ReferenceState;
@@ -223,7 +223,10 @@ export function startedStep(
   }
 }
 
-/** The actions in which no chart takes a step. The compiler reports a new kind that is neither here nor above. */
+/**
+ * The kinds of actions in which no chart takes a step. The compiler reports a new kind that is
+ * neither listed here nor handled in `startedStep`.
+ */
 const withoutStep = {
   drop: undefined,
   reorder: undefined,
@@ -304,7 +307,7 @@ function stepOf(
 function isStimulus({ declaration, state }: ReferenceProcess, event: EventData): boolean {
   // The nonces of a real process are random, so no model declares them.
   if (event.type === nonceType) return true;
-  // Nor does a model declare the values that real clients send, so any stimulus in a log is accepted.
+  // A model doesn't declare the values that real clients send, so any stimulus in a log is accepted.
   if (declaration.logRules !== undefined) return true;
   if (declaration.stimuli.includes(event)) return true;
   const text = canonical(event, 'a stimulus');

@@ -52,8 +52,8 @@ function deadlinesIn(model: Model, state: ReferenceState): readonly number[] {
 }
 
 /**
- * The state after one tick or a stretch of ticks; undefined if a timer or a message is due earlier, because that comes first,
- * or if a clock can't drift like this.
+ * The state after one or more ticks. Undefined if a timer or a message is due earlier, or if a
+ * clock can't drift as the action says.
  */
 export function afterTicks(
   model: Model,
@@ -85,7 +85,10 @@ export function afterTicks(
   );
 }
 
-/** Whether a process at the horizon has a timer, has depended on its clock, or ignores something only for now. */
+/**
+ * Whether more time could change something for a process at the horizon: it has a running timer,
+ * has depended on its clock, or ignores an event that it would handle later.
+ */
 function waitsForTime(model: Model, state: ReferenceState, process: ReferenceProcess): boolean {
   const { declaration, ticks, isWatched } = process;
   const unordered = unorderedTimers(model, state, process);

@@ -68,7 +68,7 @@ export function timersAfter(
   const { timersBefore, timersStarted } = process.wake
     ? withStoredTimers(step, process.order)
     : step;
-  // A timer that goes on may have another ID after the step.
+  // A timer that keeps running may have another ID after the step.
   const kept = process.order.flatMap((id) => timers[timersBefore.indexOf(id)]?.id ?? []);
   // A final state also stops the timers that the step into it starts.
   const started = timers.length === 0 ? [] : timersStarted;
@@ -84,7 +84,10 @@ export function timersAfter(
   return { ticks, order };
 }
 
-/** The state after a message between two processes is lost, or when it could have been. */
+/**
+ * The state in which two processes suspect each other, because a message between them was lost or
+ * could have been.
+ */
 export function withLoss(
   model: Model,
   state: ReferenceState,
@@ -94,7 +97,10 @@ export function withLoss(
   return suspecting(model, suspecting(model, state, one, other), other, one);
 }
 
-/** The state after something happened to `other` that may keep it from answering. */
+/**
+ * The state in which the accurate timers of `waiting` suspect `other`, after a fault that may keep
+ * `other` from answering.
+ */
 export function suspecting(
   model: Model,
   state: ReferenceState,
@@ -120,8 +126,9 @@ function awaitsOf({ declaration }: ReferenceProcess, timer: string) {
 }
 
 /**
- * Whether a timer may fire. Always true unless timeouts are accurate and the timer awaits a
- * process. Then none of these processes can answer any more, and no message from them is on its way.
+ * Whether a timer may fire. Always true unless timeouts are accurate and the timer awaits
+ * processes. It may then only fire if none of them can still answer, and no message from them is on
+ * its way.
  */
 export function mayTimeOut(
   model: Model,

@@ -1,6 +1,7 @@
 /**
- * The reference interpreter: a slow and plain second definition of what a protocol means. It replays each
- * counterexample, so that a bug in the fast search can't produce a wrong one. Zones take their steps with it, too.
+ * The reference interpreter: a slow and plain second definition of what a protocol means. It
+ * replays each counterexample, so that a bug in the fast search can't produce a wrong one. The zone
+ * search also uses it to take steps.
  */
 import { FaultlineError, inStep } from '../../base/errors.ts';
 import { faultKindsOn, limitOf, partitionsOf, type FaultKindOn } from '../../protocol/faults.ts';
@@ -55,7 +56,7 @@ export class Reference {
   readonly #keys: StateKeys;
   readonly #startTime: Pick<ReferenceState, 'time' | 'loggedNow'>;
 
-  /** @param loggedNow - The time of the initial states, if they explain a log. */
+  /** @param loggedNow - The time on the clocks in the initial states, when following a log. */
   constructor(model: Model, loggedNow?: number) {
     this.#startTime = hasClocks(model)
       ? { time: 0 }
@@ -140,7 +141,10 @@ export class Reference {
     );
   }
 
-  /** The states after these first steps, in any order. Empty if the crashes that cut them aren't allowed. */
+  /**
+   * The states after these first steps, in any order. Empty if the crashes that interrupt them
+   * aren't allowed.
+   */
   #statesAfter(
     empty: ReferenceState,
     steps: readonly LocalStep[],
@@ -169,7 +173,8 @@ export class Reference {
     const announcing = indices.filter((index) => steps[index]?.emissions.some(isHeard));
     const silent = indices.filter((index) => !announcing.includes(index)).reduce(after, empty);
     const found = resultsInAnyOrder(silent, announcing, after, (state) => this.key(state));
-    // The first steps have no order, so no wait has begun before a crash in them.
+    // Clear all suspicions. The first steps have no order, so no timer was already waiting when one
+    // of them crashed.
     const begun = found.map((state) => ({
       ...state,
       processes: state.processes.map((process) => ({ ...process, suspects: {} })),
@@ -205,7 +210,10 @@ export class Reference {
     ]);
   }
 
-  /** The actions of a process, or with null of the network, that could be enabled. {@link stepsAmong} adds their variants. @internal */
+  /**
+   * The actions of a process that could be enabled, or those of the network if `process` is null.
+   * {@link stepsAmong} adds their variants. @internal
+   */
   candidatesOf(state: ReferenceState, process: string | null): readonly Action[] {
     if (process === null) return networkActions(this.#model);
     return candidatesOf(this.#model, this.#names, {
@@ -215,7 +223,10 @@ export class Reference {
     });
   }
 
-  /** The enabled ones among some actions, also with other orders of their lists and with crashes that interrupt them. @internal */
+  /**
+   * The steps for those of `actions` that are enabled, including variants with other orders of
+   * `anyOrder` lists and with interrupting crashes. @internal
+   */
   stepsAmong(state: ReferenceState, actions: readonly Action[]): readonly ReferenceStep[] {
     const started = (action: Action) => this.#started(state, action);
     const all =
@@ -232,7 +243,10 @@ export class Reference {
     return steps;
   }
 
-  /** An action, or a delivery with each order of its list that gives the receiver's step another result. */
+  /**
+   * The variants of an action. A delivery has one for each order of its `anyOrder` list that gives
+   * a different step. Any other action has only itself.
+   */
   #inAllOrders(state: ReferenceState, action: Action): readonly Action[] {
     if (!('from' in action)) return [action];
     const [, ...others] = ordersFrom(this.#model, action.from, action.message);
