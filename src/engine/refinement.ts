@@ -28,7 +28,7 @@ import {
   type Trace,
 } from './verdict/trace.ts';
 
-/** Lets the core judge refinements. */
+/** The check for `refines` properties, which callers pass to the searches. */
 export const judges: Judges = { refines: refinementCheck };
 
 /**
@@ -62,7 +62,7 @@ function refinementCheck(system: System, name: string, property: Refines): Check
       get questionCount() {
         return tree.questionCount;
       },
-      // Each question is asked about both states.
+      // The mapping is evaluated on the states before and after a step, so list each read for both.
       get readings() {
         const { readings } = tree;
         return [...readings, ...readings.map((reading) => ({ ...reading, side: 1 as const }))];
@@ -78,7 +78,10 @@ export function refinementStep(model: Model, property: Refines) {
   return (before: View, after: View) => abstraction.allows(numberOf(before), numberOf(after));
 }
 
-/** Compiles the number of the abstract state that corresponds to a state, or `unmapped`. */
+/**
+ * Compiles a refinement mapping into a function from a state to the number of its abstract state,
+ * or `unmapped`.
+ */
 function compileMapping(
   system: System,
   name: string,
@@ -95,7 +98,7 @@ function compileMapping(
   return { numberAt, tree: number.tree };
 }
 
-/** The number for a description that matches no abstract state. */
+/** The number for a result of the refinement mapping that matches no abstract state. */
 const unmapped = -1;
 
 const statesMax = 100_000;
@@ -103,8 +106,8 @@ const statesMax = 100_000;
 /**
  * The abstract protocol of a refinement: its states, numbered from 0, and the steps between them.
  *
- * Cost: a search of the abstract protocol, and 8 bytes per transition. Each new description is compared with
- * every state once.
+ * Cost: a search of the abstract protocol, and 8 bytes per transition. Each new result of the
+ * mapping is compared with every state once.
  */
 class Abstraction {
   readonly title: string;
@@ -140,10 +143,11 @@ class Abstraction {
   }
 
   /**
-   * The number of the state that a description matches, or `unmapped`.
+   * The number of the state of the abstract protocol that a result of the mapping describes, or
+   * `unmapped`.
    *
-   * @throws FaultlineError `FL301` for an unknown process or state, `FL307` if the description matches
-   * several states.
+   * @throws FaultlineError `FL301` for an unknown process or state, `FL307` if the description
+   * matches several states.
    */
   numberOf(description: AbstractState): number {
     const text = canonical(description, 'the state that a refinement maps to');
@@ -187,7 +191,7 @@ class Abstraction {
     return stateRecord(this.#system, this.#slots[state] as Int32Array);
   }
 
-  /** The tests that a state must pass to match a description. */
+  /** The tests that an abstract state must pass to match a result of the refinement mapping. */
   #testsOf({ processes, messages }: AbstractState): readonly ((state: number) => boolean)[] {
     const ofProcesses = Object.entries(processes).map(([id, wanted]) =>
       this.#processTest(id, typeof wanted === 'string' ? { state: wanted } : wanted),
@@ -264,16 +268,19 @@ function tooLarge(id: string): FaultlineError {
 /** The abstract protocol's part in one step of a trace. */
 export interface AbstractStep {
   /**
+   * What the abstract protocol does.
+   *
    * - `steps`: it takes a step.
    * - `stutters`: its state doesn't change.
-   * - `breaks`: no step leads to the state that the mapping describes. This violates the refinement.
+   * - `breaks`: no step leads to the state that the mapping describes. This violates the
+   *   refinement.
    */
   readonly kind: 'steps' | 'stutters' | 'breaks';
-  /** The label of its action. Null unless it takes a step. */
+  /** The label of the abstract protocol's action. Null unless it takes a step. */
   readonly label: string | null;
-  /** The changes between its states. */
+  /** The changes between the abstract states before and after the step. */
   readonly changes: readonly Change[];
-  /** Its state after the step. Null if the mapping describes no reachable state. */
+  /** The abstract state after the step. Null if the mapping describes no reachable state. */
   readonly state: StateRecord | null;
 }
 
@@ -281,14 +288,15 @@ export interface AbstractStep {
 export interface AbstractTrace {
   /** The id of the abstract protocol. */
   readonly protocol: string;
-  /** Its state at the start. Null if the mapping describes no reachable state. */
+  /** The abstract state at the start. Null if the mapping describes no reachable state. */
   readonly start: StateRecord | null;
   /** Whether `start` is an initial state. */
   readonly isStart: boolean;
   /** One step for each step of the trace. */
   readonly steps: readonly AbstractStep[];
   /**
-   * The labels of the steps that it could have taken where the refinement breaks. Empty if it doesn't.
+   * The labels of the steps that the abstract protocol could have taken where the refinement
+   * breaks. Empty if the refinement holds along the trace.
    */
   readonly allowed: readonly string[];
 }
@@ -313,7 +321,7 @@ function traceOf(trace: Trace, name: string, property: Refines): AbstractTrace {
     initialStates(system)[trace.initial]!,
     ...retraceActions(system, trace).map(({ slots }) => slots),
   ];
-  // Compiled after the replay, which may have added channels.
+  // Compile the mapping after the replay, which may have added channels to the state.
   const { numberAt } = compileMapping(system, name, property, abstraction);
   const numbers = path.map((slots) => numberAt(packedState(system, slots), 0));
   const first = numbers[0] as number;

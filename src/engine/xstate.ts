@@ -12,8 +12,9 @@ import type {
 } from 'xstate';
 import { FaultlineError } from '../base/errors.ts';
 
-// Everything that Faultline uses of XState, but XState doesn't document: fields, names of events and texts of errors. Any
-// version may change it, so no other file names it, and a contract test tries it with the oldest and the newest version.
+// All undocumented parts of XState that Faultline uses: fields, event names and error texts. Any
+// version may change them, so no other file refers to them directly, and a contract test tries them
+// with the oldest and the newest version.
 
 /** The oldest supported version. Earlier ones lack functions that are used here, or take some steps differently. */
 export const oldestXState = [5, 32, 4] as const;
@@ -105,7 +106,7 @@ export function hasStopped(actor: AnyActor | undefined): boolean {
   return actor !== undefined && inside(actor)._processingStatus === 2;
 }
 
-/** The fields by which XState takes an object for an actor that has stopped. */
+/** The fields that make XState treat an object as a stopped actor. */
 export const stoppedActor = { _processingStatus: 2 } as const;
 
 /** Stops an actor without telling its parent. */
@@ -142,7 +143,7 @@ export class SessionReads {
     for (const name of ['_register', '_unregister', '_sendInspectionEvent']) {
       const original = system[name]!;
       system[name] = (...given) => {
-        // The id to register has been read just before.
+        // XState has read the session id just before it calls `_register`, so discount that read.
         const count = this.count - Number(name === '_register');
         try {
           return original(...given);
@@ -166,7 +167,7 @@ export class SessionReads {
   }
 }
 
-/** What the logic of an actor uses to perform actions. */
+/** The actor scope through which an actor's logic performs actions. */
 export function scopeOf(actor: AnyActor): AnyActorScope {
   return inside(actor)._actorScope;
 }
@@ -192,7 +193,7 @@ export function systemOf(actor: AnyActor): SystemInside {
 /** XState's record of a running timer. */
 export interface ScheduledEvent {
   readonly id: string;
-  /** The actor that started it. */
+  /** The actor that started the timer. */
   readonly source: AnyActor;
   readonly event: EventObject;
   readonly delay: number;
@@ -208,7 +209,10 @@ export function relay(source: AnyActor | undefined, target: AnyActor, event: Eve
   systemOf(target)._relay(source, target, event);
 }
 
-/** Lets a function deliver all events of a system. It receives XState's own one. */
+/**
+ * Routes all events of an actor system through `deliver`, which gets XState's own delivery function
+ * as its first argument.
+ */
 export function interceptEvents(
   system: SystemInside,
   deliver: (relay: SystemInside['_relay'], ...given: Parameters<SystemInside['_relay']>) => void,
@@ -226,7 +230,10 @@ export function transitionsIn(event: InspectionEvent): readonly AnyTransitionDef
 
 /** The two halves of `machine.transition`. */
 export interface SplitTransition {
-  /** Evaluates the guards. Without `always`, a chart ignores an event for which this finds no transition. */
+  /**
+   * Evaluates the guards and returns the enabled transitions. If there are none and no state has
+   * `always`, the chart ignores the event.
+   */
   readonly select: (
     snapshot: AnyMachineSnapshot,
     event: EventObject,
@@ -268,7 +275,10 @@ export function splitTransition(machine: AnyStateMachine): SplitTransition {
   };
 }
 
-/** A snapshot with another context. Spreading the result of a spread would take ten times as long. */
+/**
+ * A snapshot with another context. It lists the fields one by one, because spreading an object that
+ * came from a spread would take ten times as long.
+ */
 export function withContext(snapshot: AnyMachineSnapshot, context: unknown): AnyMachineSnapshot {
   const { status, output, error, machine, _nodes, value, tags, children, historyValue } =
     snapshot as Record<keyof AnyMachineSnapshot, unknown>;
@@ -307,7 +317,10 @@ export function selfProperties(of: {
   return { _parent: of.parent, _snapshot: { get: of.snapshot } };
 }
 
-/** The properties of a system that XState calls for each new actor, and for what happens in an actor. */
+/**
+ * The properties of an actor system that XState calls when it creates an actor, and for each
+ * inspection event.
+ */
 export function systemProperties(on: {
   readonly newActor: () => never;
   readonly inspection: (event: InspectionEvent) => void;
@@ -315,7 +328,10 @@ export function systemProperties(on: {
   return { _bookId: { value: on.newActor }, _sendInspectionEvent: { value: on.inspection } };
 }
 
-/** Lets a function see each state when XState has resolved its transitions. For the root, that ends the making of a machine. */
+/**
+ * Calls `listener` for each state node once XState has resolved its transitions. The call for the
+ * root marks the end of creating a machine.
+ */
 export function afterInitializing(
   stateNode: typeof xstate.StateNode,
   listener: (node: AnyStateNode) => void,
@@ -336,7 +352,7 @@ export function isMachine(value: unknown): value is AnyStateMachine {
 /** The snapshot of an observable that nothing subscribes to. */
 export const noSubscription = { _subscription: { unsubscribe: (): void => undefined } };
 
-/** The fields in which XState stores its own code on an action. */
+/** The fields in which XState stores its own functions on a built-in action. */
 export const ownCodeFields: readonly string[] = ['execute', 'resolve', 'retryResolve'];
 
 /** What the author has given to `assign`. */
@@ -470,7 +486,10 @@ export const resultEvents = {
   callback: {},
 } as const satisfies Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** XState's errors for mistakes in a chart. The first group of some is a name. */
+/**
+ * Patterns for XState's errors about mistakes in a chart. Some capture the offending name in their
+ * first group.
+ */
 export const errorTexts = {
   missingGuard: /Guard '(.+?)' is not implemented/,
   missingActor: /Actor logic '(.+?)' not implemented/,
@@ -484,7 +503,7 @@ export const errorTexts = {
 let isTried = false;
 
 /**
- * Checks once that this version of XState has everything above.
+ * Checks once that this version of XState has all the internals that this file uses.
  *
  * @throws FaultlineError `FL608`.
  */
@@ -519,7 +538,8 @@ function installedVersion(): string {
   };
   try {
     const require = process?.getBuiltinModule?.('node:module').createRequire(import.meta.url);
-    // A command may import another copy than the one that `require` finds.
+    // Try `import.meta.resolve` first, because the command-line tool may import another copy of
+    // XState than `require` finds.
     const { resolve } = import.meta as Partial<ImportMeta>;
     const url = resolve?.('xstate/package.json');
     const path = url && decodeURIComponent(new URL(url).pathname).replace(/^\/(?=\w:)/, '');
@@ -531,7 +551,7 @@ function installedVersion(): string {
 
 type XState = Pick<typeof xstate, 'createActor' | 'createMachine' | 'fromPromise' | 'sendParent'>;
 
-/** What {@link missingIn} looks for. */
+/** The descriptions of the XState internals that {@link missingIn} tests. */
 const contract = [
   'the transitions of a microstep',
   'a clock that can be replaced',
@@ -545,16 +565,16 @@ const contract = [
 ] as const;
 
 /**
- * Tries everything above.
+ * Tests the XState internals that this file uses.
  *
- * @returns What this version of XState lacks.
+ * @returns The descriptions of those that this version lacks.
  */
 export function missingIn(version: XState): readonly string[] {
   const found = new Set<string>();
   try {
     tryAll(version, (name, isFound) => isFound && found.add(name));
   } catch {
-    // What is missing has caused the error, or comes after it.
+    // If a test throws, that internal and all later ones count as missing.
   }
   return contract.filter((name) => !found.has(name));
 }
