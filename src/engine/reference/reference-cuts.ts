@@ -35,6 +35,7 @@ export function firstStepsOf(
   return [undefined, ...cuts.sort((one, other) => (cutText(one) < cutText(other) ? -1 : 1))];
 }
 
+/** The crash actions that can interrupt the step that an action starts. */
 export function cutsDuring(
   model: Model,
   action: Action,

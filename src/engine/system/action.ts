@@ -169,6 +169,7 @@ export function eventShape(event: object): string {
     .replace(/\d+/g, '');
 }
 
+/** The kind of an action, such as `deliver` or `crash`. */
 export type ActionKind = Action['kind'];
 
 /**
