@@ -2,7 +2,7 @@ import { createWriteStream, readFileSync, type WriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
 import { cannotWrite } from '../base/errors.ts';
 import type { Model } from '../protocol/model.ts';
-import type { ReferenceState } from '../engine/reference/reference-steps.ts';
+import type { ReferenceState } from '../engine/reference/reference-state.ts';
 import { Reference } from '../engine/reference/reference.ts';
 import type { StateRecord } from '../engine/system/state-record.ts';
 import { VisitedParts } from '../traces/logs/coverage-record.ts';
@@ -138,6 +138,6 @@ export class FollowedRun {
 
 /** A state without the messages that another one has, too. There can be thousands of them. */
 function withoutMessages(state: ReferenceState, other: ReferenceState): ReferenceState {
-  const known = new Set(other.letters);
-  return { ...state, letters: state.letters.filter((letter) => !known.has(letter)) };
+  const known = new Set(other.inFlight);
+  return { ...state, inFlight: state.inFlight.filter((queued) => !known.has(queued)) };
 }

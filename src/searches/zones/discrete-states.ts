@@ -9,7 +9,7 @@ import {
   type ReferenceMessage,
   type ReferenceProcess,
   type ReferenceState,
-} from '../../engine/reference/reference-steps.ts';
+} from '../../engine/reference/reference-state.ts';
 import { IntList } from '../../engine/explore/int-list.ts';
 import { partitionText } from '../../engine/system/action.ts';
 import type { ZoneVariable } from './cases.ts';
@@ -144,7 +144,7 @@ export function stateOfParts({ globalPart, processes, messages }: DiscreteParts)
   return {
     ...globalPart.data,
     processes: processes.map(({ data }) => data),
-    letters: messages.map(({ data }) => data),
+    inFlight: messages.map(({ data }) => data),
   };
 }
 

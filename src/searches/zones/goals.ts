@@ -4,9 +4,10 @@
  */
 
 // oxlint-disable typescript/unbound-method -- The functions of a view use no `this`, and serve as keys here.
-import { TimerNames, type ReferenceState } from '../../engine/reference/reference-steps.ts';
+import { TimerNames } from '../../engine/reference/reference-records.ts';
+import type { ReferenceState } from '../../engine/reference/reference-state.ts';
 import { viewOfReference } from '../../engine/reference/reference-view.ts';
-import { stateWhileDown } from '../../engine/reference/reference.ts';
+import { stateWhileDown } from '../../engine/reference/reference-faults.ts';
 import { vocabularyOf } from '../../engine/statechart/chart.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';
 import { withContext } from '../../engine/xstate.ts';
@@ -471,11 +472,11 @@ function requireKnown(isKnown: boolean): void {
  * the messages of one queue have a definite order, and other searches list the rest differently.
  */
 function withQueuesReversed(model: Model, state: ReferenceState): ReferenceState {
-  const queues = Map.groupBy(state.letters, (one) => {
+  const queues = Map.groupBy(state.inFlight, (one) => {
     const index = queueIndex(model, { ...one, type: one.message.type });
     return index === undefined ? one : `${one.from} ${one.to} ${index}`;
   });
-  return { ...state, letters: [...queues.values()].reverse().flat() };
+  return { ...state, inFlight: [...queues.values()].reverse().flat() };
 }
 
 /**
@@ -498,7 +499,7 @@ export function filledState(
       ...(one.shownTime && { shownTime: fill(one.shownTime) }),
     })),
     monitors: state.monitors.map(filled),
-    letters: fill(state.letters),
+    inFlight: fill(state.inFlight),
     ...(state.loggedNowMax !== undefined && { loggedNowMax: fill(state.loggedNowMax) }),
   };
 }

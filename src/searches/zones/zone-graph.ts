@@ -4,12 +4,12 @@
  * definition. A step depends on few of a state's processes and messages, and is reused for all states that agree on
  * those.
  */
-import {
-  overBudgetKey,
-  type ReferenceMessage,
-  type ReferenceProcess,
-  type ReferenceState,
-} from '../../engine/reference/reference-steps.ts';
+import { overBudgetKey } from '../../engine/reference/reference-budgets.ts';
+import type {
+  ReferenceMessage,
+  ReferenceProcess,
+  ReferenceState,
+} from '../../engine/reference/reference-state.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import { roleOf, type Action } from '../../engine/system/action.ts';
 import { canFail } from '../../protocol/faults.ts';
@@ -290,8 +290,8 @@ export class ZoneGraph {
         ? source!.parts.processes[at]!
         : discreteStates.process(after, after.processes[at]!),
     );
-    const messages = after.letters.map(
-      (letter) => old.find(({ data }) => data === letter) ?? discreteStates.message(letter),
+    const messages = after.inFlight.map(
+      (queued) => old.find(({ data }) => data === queued) ?? discreteStates.message(queued),
     );
     for (const { terms } of [globalPart, ...processes, ...messages]) this.#noteTerms(terms);
     const process = source?.state.processes.find(
@@ -470,7 +470,7 @@ export function stateAfterEffect(
     processes: state.processes.map((one, at) =>
       neighborhood.processes.includes(at) ? after.processes[at]! : one,
     ),
-    letters: [...state.letters.filter((one) => !neighborhood.sees(one)), ...after.letters],
+    inFlight: [...state.inFlight.filter((one) => !neighborhood.sees(one)), ...after.inFlight],
   };
 }
 

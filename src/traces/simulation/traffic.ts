@@ -4,7 +4,7 @@ import { unreachable } from '../../base/errors.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import type { ReferenceState } from '../../engine/reference/reference-steps.ts';
+import type { ReferenceState } from '../../engine/reference/reference-state.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import { networkBetween, shareQueue } from '../../protocol/server.ts';
@@ -171,8 +171,8 @@ export function inFlightIfHeld(
   { taken }: TakenStep,
   { holding, state }: Replayed,
 ): readonly Envelope[] {
-  const { letters } = holding.apply(state, taken.action);
-  return letters.map(({ from, to, message }) => ({ ...message, from, to }));
+  const { inFlight } = holding.apply(state, taken.action);
+  return inFlight.map(({ from, to, message }) => ({ ...message, from, to }));
 }
 
 /** What happens to the message in flight that an action names. */
