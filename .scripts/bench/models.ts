@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { twoPhasePromela } from './promela.ts';
 import type { PromelaModel } from './spin.ts';
+import { designPath } from '../../model-tests/support/design-path.ts';
 
 /** A model for the benchmark. */
 export interface BenchModel {
@@ -92,7 +93,7 @@ const retries = (
   options: readonly string[] = [],
 ): BenchModel => ({
   name: `retries: ${name}`,
-  command: [`specs/examples/retries/${file}`, ...options],
+  command: [designPath(`retries/${file}`), ...options],
   goal: [factor, yardstick.name],
 });
 
@@ -112,7 +113,7 @@ const undeclared: Readonly<Record<string, string>> = {
 function fixOf(example: string): readonly string[] {
   const name = undeclared[example];
   return [
-    name ? `.scripts/bench/designs/undeclared.js#${name}` : `specs/examples/${example}`,
+    name ? `.scripts/bench/designs/undeclared.js#${name}` : designPath(example),
     '--fixed',
   ];
 }
@@ -121,7 +122,7 @@ function fixOf(example: string): readonly string[] {
 const growing = (design: string, variant: 'bug' | 'fixed', factor: number): BenchModel => ({
   name: `keeps growing: ${design}, ${variant}`,
   command:
-    variant === 'fixed' ? fixOf(`growing/${design}.ts`) : [`specs/examples/growing/${design}.ts`],
+    variant === 'fixed' ? fixOf(`growing/${design}.ts`) : [designPath(`growing/${design}.ts`)],
   keepsGrowing: true,
   goal: [factor, yardstick.name],
   peakRssBytesMax: 1.5 * 2 ** 30,
@@ -152,7 +153,7 @@ const zoned = (
   ...options: readonly string[]
 ): BenchModel => ({
   name: `zones: ${name}`,
-  command: [`specs/examples/${file}`, ...options],
+  command: [designPath(file), ...options],
   keepsGrowing: true,
   goal: [factor, yardstick.name],
   peakRssBytesMax: 500 * 2 ** 20,
@@ -168,7 +169,7 @@ const deep = (
   [false, true].map((isFixed) => ({
     name: `threshold: ${[spec.split('#')[1], ...options].join(' ')}, ${isFixed ? 'fixed' : 'bug'}`,
     command: [
-      ...(isFixed ? fixOf(`thresholds/${spec}`) : [`specs/examples/thresholds/${spec}`]),
+      ...(isFixed ? fixOf(`thresholds/${spec}`) : [designPath(`thresholds/${spec}`)]),
       ...options,
     ],
     keepsGrowing: true,

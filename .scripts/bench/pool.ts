@@ -19,7 +19,7 @@ const commands: Readonly<Record<string, readonly string[]>> = {
   "pool: docs of the site's protocols": ['docs', ...specs, '--states-max', '20000'],
   'pool: check of eight designs': [
     'check',
-    'specs/examples/retries/[!p]*.ts',
+    'model-tests/designs/retries/*.ts',
     'specs/examples/retries/percolator.ts',
   ],
   'pool: walk paxos, 20,000 walks': ['walk', 'paxos', '--walks', '20000', '--seed', '1'],

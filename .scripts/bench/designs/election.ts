@@ -1,5 +1,5 @@
 import type { Protocol } from 'faultline';
-import { watchedElection } from '../../../specs/examples/growing/election.ts';
+import { watchedElection } from '../../../model-tests/designs/growing/election.ts';
 
 /** The election with four calls for each member. */
 export const boundedElection = {

@@ -1,5 +1,5 @@
 import type { Protocol } from 'faultline';
-import { selectiveRepeat } from '../../../specs/examples/growing/selective-repeat.ts';
+import { selectiveRepeat } from '../../../model-tests/designs/growing/selective-repeat.ts';
 
 /** Selective repeat with at most six messages in flight. */
 export const boundedSelectiveRepeat = {

@@ -1,5 +1,5 @@
 import type { Protocol } from 'faultline';
-import { stalePromise } from '../../../specs/examples/growing/stale-promise.ts';
+import { stalePromise } from '../../../model-tests/designs/growing/stale-promise.ts';
 
 /** Paxos with three ballots. */
 export const boundedStalePromise = {

@@ -1,13 +1,13 @@
 import type { Protocol } from '#faultline';
-import { abp } from '../../../specs/examples/growing/abp.ts';
-import { watchedElection } from '../../../specs/examples/growing/election.ts';
+import { abp } from '../../designs/growing/abp.ts';
+import { watchedElection } from '../../designs/growing/election.ts';
 import { withoutBounds } from '../../support/without-bounds.ts';
 import { recurringJob } from '../../../specs/examples/growing/jobs.ts';
-import { retriedReadIndex } from '../../../specs/examples/growing/read-index.ts';
+import { retriedReadIndex } from '../../designs/growing/read-index.ts';
 import { ricartAgrawala } from '../../../specs/examples/growing/ricart-agrawala.ts';
-import { selectiveRepeat } from '../../../specs/examples/growing/selective-repeat.ts';
-import { stalePromise } from '../../../specs/examples/growing/stale-promise.ts';
-import { calendarSync } from '../../../specs/examples/growing/sync.ts';
+import { selectiveRepeat } from '../../designs/growing/selective-repeat.ts';
+import { stalePromise } from '../../designs/growing/stale-promise.ts';
+import { calendarSync } from '../../designs/growing/sync.ts';
 import { walletTopup } from '../../../specs/examples/growing/topup.ts';
 import type { VerdictOrOffer } from '../../support/established.ts';
 

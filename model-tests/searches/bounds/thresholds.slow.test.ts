@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
+import { designPath } from '../../support/design-path.ts';
 
 async function check(line: string) {
-  const { code, stdout } = await faultline(`check specs/examples/thresholds/${line}`.split(' '));
+  const [file, ...options] = line.split(' ');
+  const { code, stdout } = await faultline(['check', designPath(`thresholds/${file}`), ...options]);
   return { code, lines: stdout.split('\n'), text: stdout.replaceAll(/\s+/g, ' ') };
 }
 

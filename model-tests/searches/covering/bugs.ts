@@ -1,12 +1,12 @@
 import type { CheckOptions, Protocol } from '#faultline';
-import { etcdReadIndex } from '../../../specs/examples/retries/etcd-read-index.ts';
-import { kafkaEndTxn } from '../../../specs/examples/retries/kafka-end-txn.ts';
-import { kafkaTruncation } from '../../../specs/examples/retries/kafka-truncation.ts';
+import { etcdReadIndex } from '../../designs/retries/etcd-read-index.ts';
+import { kafkaEndTxn } from '../../designs/retries/kafka-end-txn.ts';
+import { kafkaTruncation } from '../../designs/retries/kafka-truncation.ts';
 import { percolator } from '../../../specs/examples/retries/percolator.ts';
-import { raftCompactedAppend } from '../../../specs/examples/retries/raft-compacted-append.ts';
-import { raftTwoTerms } from '../../../specs/examples/retries/raft-two-terms.ts';
-import { slotMigration } from '../../../specs/examples/retries/slots.ts';
-import { tokenAndHeartbeats } from '../../../specs/examples/retries/token-and-heartbeats.ts';
+import { raftCompactedAppend } from '../../designs/retries/raft-compacted-append.ts';
+import { raftTwoTerms } from '../../designs/retries/raft-two-terms.ts';
+import { slotMigration } from '../../designs/retries/slots.ts';
+import { tokenAndHeartbeats } from '../../designs/retries/token-and-heartbeats.ts';
 
 /** A protocol, and how to check it. */
 export interface Case {

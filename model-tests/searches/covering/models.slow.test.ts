@@ -2,15 +2,15 @@ import { check, type CheckResult } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { bugs, type Case } from './bugs.ts';
 import { withoutBounds } from '../../support/without-bounds.ts';
-import { etcdReadIndex } from '../../../specs/examples/retries/etcd-read-index.ts';
-import { kafkaEndTxn } from '../../../specs/examples/retries/kafka-end-txn.ts';
-import { kafkaTruncation } from '../../../specs/examples/retries/kafka-truncation.ts';
+import { etcdReadIndex } from '../../designs/retries/etcd-read-index.ts';
+import { kafkaEndTxn } from '../../designs/retries/kafka-end-txn.ts';
+import { kafkaTruncation } from '../../designs/retries/kafka-truncation.ts';
 import { idempotentPayment } from '../../../specs/examples/retries/payment-fixed.ts';
 import { percolator } from '../../../specs/examples/retries/percolator.ts';
-import { raftCompactedAppend } from '../../../specs/examples/retries/raft-compacted-append.ts';
-import { raftTwoTerms } from '../../../specs/examples/retries/raft-two-terms.ts';
-import { slotMigration } from '../../../specs/examples/retries/slots.ts';
-import { tokenAndHeartbeats } from '../../../specs/examples/retries/token-and-heartbeats.ts';
+import { raftCompactedAppend } from '../../designs/retries/raft-compacted-append.ts';
+import { raftTwoTerms } from '../../designs/retries/raft-two-terms.ts';
+import { slotMigration } from '../../designs/retries/slots.ts';
+import { tokenAndHeartbeats } from '../../designs/retries/token-and-heartbeats.ts';
 import { verdictOrOffer, type VerdictOrOffer } from '../../support/established.ts';
 
 interface Fix extends Case {

@@ -14,7 +14,7 @@ import type { Fairness } from '../../../src/protocol/property.ts';
 import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 
 const { etcdLeader, zooKeeperLeader } = (await import(
-  new URL('../../../specs/examples/durations/sessions.js', import.meta.url).href
+  new URL('../../designs/durations/sessions.js', import.meta.url).href
 )) as Record<string, Protocol>;
 
 interface Given {

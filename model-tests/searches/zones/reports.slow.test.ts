@@ -1,5 +1,6 @@
 import { checkSync, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
+import { designPath } from '../../support/design-path.ts';
 
 // Each design names the public bug report that it follows.
 describe.each([
@@ -15,7 +16,7 @@ describe.each([
   ['tikv-lease-ticks', 'noStaleReads', 'unknown'],
 ])('The design %s', (file, property, verdictOfFix) => {
   async function checkDesign(fixed: boolean) {
-    const url = new URL(`../../../specs/examples/durations/${file}.js`, import.meta.url).href;
+    const url = new URL(`../../../${designPath(`durations/${file}.js`)}`, import.meta.url).href;
     const { design } = (await import(url)) as { design: Protocol };
     const options = { search: 'auto', agesFirst: true, parameters: { fixed } } as const;
     return checkSync(design, options);

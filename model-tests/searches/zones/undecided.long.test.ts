@@ -8,7 +8,7 @@ import { allPolicies } from '../../../src/check/schedule/all-policies.ts';
 import { doubtText } from '../../../src/report/text/doubts.ts';
 import { stamping } from './small-protocols.ts';
 
-const design = new URL('../../../specs/examples/durations/polled-lease.js', import.meta.url).href;
+const design = new URL('../../designs/durations/polled-lease.js', import.meta.url).href;
 const { polledLease } = (await import(design)) as { polledLease: Protocol };
 const asCommand = { search: 'auto', agesFirst: true } as const;
 

@@ -21,6 +21,7 @@ import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import { leaderElection } from '../../../specs/examples/leader-election.ts';
 import { counting, stamping } from './small-protocols.ts';
 import { verdictOrOffer } from '../../support/established.ts';
+import { designPath } from '../../support/design-path.ts';
 
 const load = async <Exports>(path: string) =>
   (await import(new URL(path, import.meta.url).href)) as Exports;
@@ -31,7 +32,7 @@ const { followedUses, refusedUses, outerData } = await load<{
   outerData: object;
 }>('uses.js');
 const designOf = async (name: string) =>
-  Object.values(await load<Record<string, Protocol>>(`../../../specs/examples/${name}.ts`)).find(
+  Object.values(await load<Record<string, Protocol>>(`../../../${designPath(`${name}.ts`)}`)).find(
     ({ kind }) => kind === 'protocol',
   )!;
 

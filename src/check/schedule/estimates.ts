@@ -48,7 +48,7 @@ export function isAhead(search: ScheduledSearch): boolean {
   if (symbolic?.status.hasVerdicts === true) return search === symbolic;
   // If there are too many messages in flight to store each copy, only the covering or the bounded search is likely to
   // give the result.
-  // This rule changes the schedule of `check specs/examples/retries/slots.ts`.
+  // This rule changes the schedule of `check model-tests/designs/retries/slots.ts`.
   if (favorsCovering(variant)) return policy.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
   // If the symbolic search is far faster than the plain search, it is ahead. The deepest search that uses a reduction
@@ -71,7 +71,7 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
   // If ever more messages can be in flight, a search that stores each copy can't finish. So it doesn't get the extra
   // work with which a new prover shows how fast it is.
-  // This rule changes the schedule of `check specs/examples/retries/slots.ts`.
+  // This rule changes the schedule of `check model-tests/designs/retries/slots.ts`.
   if (hasUnboundedCopies(variant)) return policy.stores === 'any number of copies';
   return decidesAllOpen(search);
 }
@@ -109,7 +109,7 @@ function statesMinOf({ searches }: Variant): number {
 /** Whether ever more messages that are not obsolete can be in flight, so that no search can store every state. */
 export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolean {
   // Copies of a message can only be counted if the network keeps no order.
-  // This rule changes the schedule of `check specs/examples/retries/raft-two-terms.ts --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/retries/raft-two-terms.ts --fixed`.
   if (model.network.order !== 'unordered') return false;
   // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp all differ, so no
   // other search sees a loop that adds copies of one message.

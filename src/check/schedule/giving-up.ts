@@ -49,7 +49,7 @@ export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) =>
   // also end its search within that bound. That search has its own limits on work.
   if (mayChooseBound(variant)) return false;
   // Even a variant with little hope of a result gets some work, in which it may find a bug.
-  // This rule changes the schedule of `check specs/examples/thresholds/session-denylist-eviction.js`.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/session-denylist-eviction.js`.
   if (work < workLimits.clocks.unlikely) return false;
   // If a search is half done, the variant goes on, because giving up now would waste more work than it saves.
   // This rule changes the schedule in `model-tests/searches/turns/giving-up.slow.test.ts`.

@@ -15,7 +15,7 @@ export function growthIn({ ledger, timing, first }: Variant): ConfirmedGrowth | 
     !isHalfDone(first);
   // A horizon ends most growth. So growth is ignored for the search up to a horizon, until that search has run for a
   // while and is still far from its end.
-  // This rule changes the schedule of `check specs/examples/thresholds/backup-retention.js`.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/backup-retention.js`.
   if (timing === 'horizon' && !isFarFromEnd) return undefined;
   return ledger.fact('growth')?.growth;
 }
@@ -88,7 +88,7 @@ export function mayHaveCeiling(ledger: CheckLedger): boolean {
   const counterMax = ledger.fact('comparisons')?.counterMax ?? 0;
   // The value may still have a maximum while it is at most twice the highest constant with which the code compares a
   // counter. A number that rises in large steps can overshoot the constant that stops it.
-  // This rule changes the schedule of `check specs/examples/thresholds/lock-escalation.js --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/lock-escalation.js --fixed`.
   if (highest <= 2 * counterMax) return true;
   // A number can also be limited by another one, as when `done` only rises while `left` falls. The check only waits to
   // find that out if the caller wants the plain search's exact number of states.

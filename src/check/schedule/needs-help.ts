@@ -27,16 +27,16 @@ export function needsHelp(variant: Variant): boolean {
   if (plain === undefined || !variant.allowsHelpers) return false;
   if (helper !== undefined) return true;
   // If something keeps growing, the plain search can't finish, so it needs help.
-  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (mayChooseBound(variant)) return true;
   // If the plain search has found a loop that adds messages, it can't finish, so it needs help.
-  // This rule changes the schedule of `check specs/examples/retries/slots.ts`.
+  // This rule changes the schedule of `check model-tests/designs/retries/slots.ts`.
   if (plain.knows('unbounded messages')) return true;
   // If the climb has seen ever more messages in flight, the plain search can't finish, so it needs help.
   if (variant.ledger.fact('growth')?.growth.isOfMessages === true) return true;
   // A variant with aging gets no help just for being slow: the helpers that speed up a finite model, such as the
   // symbolic search, don't support aging.
-  // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
   if (!variant.isPrimary) return false;
   // If a limit has ended the plain search within about a second of work, no helper starts: so low a limit leaves no
   // room for the tables of other searches.
@@ -53,7 +53,7 @@ function isSlow(plain: ScheduledSearch): boolean {
   const { alone, aloneUntilEnd, aloneIfWanted, aloneUntilEndIfWanted } = workLimits.plain;
   // A search with few states doesn't count as slow yet. Its time goes into the charts' steps, which no helper speeds
   // up.
-  // This rule changes the schedule of `check specs/examples/thresholds/directory-offset-paging.js`.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/directory-offset-paging.js`.
   if (plain.status.states < smallStatesMax && plain.work < aloneUntilEnd) return false;
   if (!plain.variant.wantsPlainResult)
     return plain.work >= alone && workAtEnd(plain) >= aloneUntilEnd;

@@ -57,7 +57,7 @@ export function helperPolicy({
         // A helper that doesn't support aging only joins the search of the user's own model.
         if (!allowsAging && !variant.isPrimary) return false;
         // A prover of all states doesn't start if the data of a process keeps growing, because it could never finish.
-        // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+        // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
         if (rest.proves === 'all states' && hasGrowingData(variant)) return false;
         return isUseful(variant) && isDue(variant);
       }),
@@ -99,10 +99,10 @@ function isOverdue({ variant, work }: ScheduledSearch): boolean {
 export function shareOfProver(search: ScheduledSearch): WorkShare {
   const { variant } = search;
   // A new prover gets nearly all the work for a while, to show how fast it is.
-  // This rule changes the schedule of `check specs/examples/retries/slots.ts`.
+  // This rule changes the schedule of `check model-tests/designs/retries/slots.ts`.
   if (isOnTrial(search)) return shares.lead;
   // If the variant is infinite, this search can only find a bug, so it runs in the background.
-  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (needsBound(variant)) return shares.background;
   // If checks with budgets are under way, the search up to the horizon runs in the background: they cover more time, so
   // they will give the result.
@@ -123,7 +123,7 @@ function isSurpassedByBudgets({ timing, ledger }: Variant): boolean {
  */
 function isSecondChoice({ timing, ledger }: Variant): boolean {
   // If a delay of the model outlasts the horizon, that horizon can show little, so aging is preferred.
-  // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
   if (ledger.outlastsHorizon) return timing === 'horizon';
   // If no delay outlasts the horizon, the search up to the horizon is preferred to aging, because the library and
   // `--json` report its number of states. With `agesFirst`, neither is preferred.

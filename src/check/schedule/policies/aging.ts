@@ -53,7 +53,7 @@ function workMaxOfAging(variant: Variant): number {
   // may be finite.
   if (agesFirst && (search === 'breadth-first' || eventsMax !== undefined)) return Infinity;
   // If a delay has so many ticks that aging would have millions of states, aging gives up early.
-  // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
   if (hasTooManyTicks(ledger) && mayGiveUpEarly(variant)) return workLimits.clocks.unlikely;
   return workLimits.clocks.likely;
 }

@@ -50,13 +50,13 @@ function needsBudgets(ledger: CheckLedger): boolean {
   // This rule changes the schedule in `model-tests/searches/turns/every-caller.slow.test.ts`.
   if (variants.some(isCutByStates)) return false;
   // If a search has covered all runs, or aging has decided the model, no budgets are needed.
-  // This rule changes the schedule of `check specs/examples/thresholds/lock-escalation.js`.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/lock-escalation.js`.
   if (ledger.hasAllRuns || ledger.isDecidedByAging) return false;
   // No budgets are needed if the model is decided, even if only for a limited number of copies of each message. That
   // result covers any number of retries, which a budget for the retry timer wouldn't.
   if (primary.timing === 'declared' && primary.isDecided) return false;
   // If the climb has shown that a value keeps growing, and no proof is expected, budgets are needed.
-  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (variants.some(needsBound)) return true;
   if (!ledger.knows('growing list') || !primary.allowsHelpers) return false;
   // If zones have met a growing list, budgets are needed when no search in ticks can run, or when those searches have
@@ -73,7 +73,7 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
   const completed = search.fact('completed budgets');
   const callersMax = ledger.settings.workMax ?? Infinity;
   // The checks get the most work until they have covered two overlapping jobs, which many bugs need.
-  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (completed?.coversAll !== true || completed.max === 1)
     return ownWork < Math.min(untilCovered, callersMax);
   const nextFits = (workMax: number) =>

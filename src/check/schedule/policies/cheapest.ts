@@ -25,7 +25,7 @@ export const cheapestPolicy: SearchPolicy = {
   dropsObsolete: true,
   dueOn: (ledger) => {
     // While the checks with budgets are at work, `cheapest` waits: their result is stronger, and may make it needless.
-    // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+    // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
     if (triesBudgets(ledger)) return [];
     return variantsNeedingHelp(ledger).filter(
       (variant) =>

@@ -64,15 +64,15 @@ export const climbPolicy: SearchPolicy = {
     const { ledger } = search.variant;
     // After the verdicts are final, the climb only runs to tell the plain search whether a rising value has a maximum.
     // It gets a full share, because the plain search waits for that answer.
-    // This rule changes the schedule of `check specs/examples/thresholds/lock-escalation.js --fixed`.
+    // This rule changes the schedule of `check model-tests/designs/thresholds/lock-escalation.js --fixed`.
     if (isNeedless(ledger)) return shares.full;
     // If the climb has a counterexample that the check wants, it gets a full share to shorten it and hand it over.
-    // This rule changes the schedule of `check specs/examples/thresholds/order-saga.js`.
+    // This rule changes the schedule of `check model-tests/designs/thresholds/order-saga.js`.
     if (search.status.hasFinding === true && wantsFindings(ledger)) return shares.full;
     // If the verdicts rest on budgets, a bound or a horizon, the check waits until the climb has looked beyond that
     // limit.
     const hasLimit = hasChosenLimit(ledger) || ledger.options.eventsMax !== undefined;
-    // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+    // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
     if (hasLimit && hasWorkLeft(search)) return shares.full;
     return { weight: weightInBackground(search), isAwaited: false };
   },
@@ -136,14 +136,14 @@ function weightInBackground(search: ScheduledSearch): number {
   const trend = search.fact('trend');
   // While a value is high and rising, the climb gets much of the work: it will soon know whether the model is infinite,
   // which would end the other searches.
-  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (trend?.isRising === true)
     return search.knows('likely growth') ? shares.full.weight : weights.rising;
   // If the climb has done its planned runs, or no value rises, it gets almost no work.
   if (trend?.isFinal === true || (trend?.isFlat === true && !ledger.knows('possible growth')))
     return weights.idle;
   // If other searches wait to hear whether the model is infinite, the climb gets a full share for its first runs.
-  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (search.work < workLimits.climb.firstLook && isUrgent(ledger)) return shares.full.weight;
   return shares.background.weight;
 }

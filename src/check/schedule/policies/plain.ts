@@ -61,7 +61,7 @@ export const plainPolicy: SearchPolicy = {
       : new CheapestSearch(model, withAids(options)),
   share: (search) => {
     // If the plain search goes on after the verdicts, the check waits for its counts or its shorter trace.
-    // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+    // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
     if (isSettled(search.variant)) return shares.full;
     const share = shareOfProver(search);
     return mayFindMutation(search) ? { ...share, isAwaited: true } : share;
@@ -160,7 +160,7 @@ function workMaxUpToHorizon(variant: Variant): number {
   // If a delay outlasts the default horizon, the search up to that horizon can show little, so it gives up early.
   if (ledger.outlastsHorizon) return unlikely;
   // If a delay has far too many ticks, or a process's data keeps growing, the search up to the horizon gives up early.
-  // This rule changes the schedule of `check specs/examples/durations/tikv-lease-ticks.js --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
   if (hasTooManyTicks(ledger) || growth?.isOfMessages === false) return unlikely;
   // If nothing keeps growing and no delay has many ticks, the search never gives up: no other search would do better.
   if (growth === undefined && !ledger.reached.hasLongWait) return Infinity;
@@ -192,14 +192,14 @@ function goesOnAfterVerdicts(search: ScheduledSearch): boolean {
   // This rule changes the schedule of `check specs/examples/leader-election.ts`.
   if (isOvertaken && timing !== 'declared') return goesOnWithClocks(search);
   // If zones have proved a model that the plain search probably can't finish, the plain search ends.
-  // This rule changes the schedule of `check specs/examples/growing/sync.ts --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/growing/sync.ts --fixed`.
   if (isProved && !mayBeFinite(search)) return false;
   // If the caller wants the plain search's result, as the library and `--json` do, it goes on while it may deliver one.
   // This rule changes the schedule in `model-tests/searches/turns/together.long.test.ts`.
   if (variant.wantsPlainResult) return mayGiveWantedResult(search);
   // After a proof by zones, the plain search gets some more seconds, so that the result can show the exact number of
   // states.
-  // This rule changes the schedule of `check specs/examples/thresholds/lock-escalation.js --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/lock-escalation.js --fixed`.
   if (isProved) return work < workLimits.long || isHalfDone(search);
   return maySoonShortenTrace(search);
 }
@@ -246,7 +246,7 @@ function goesOnWithClocks(search: ScheduledSearch): boolean {
 function mayBeFinite({ variant }: ScheduledSearch): boolean {
   const { ledger } = variant;
   // If a value seems to keep growing, the model is only finite if that value has a maximum.
-  // This rule changes the schedule of `check specs/examples/growing/sync.ts --fixed`.
+  // This rule changes the schedule of `check model-tests/designs/growing/sync.ts --fixed`.
   if (ledger.knows('likely growth')) return mayHaveCeiling(ledger);
   return !ledger.reached.hasLongWait || (variant.wantsPlainResult && !needsHelp(variant));
 }

@@ -45,7 +45,7 @@ export const walksPolicy: SearchPolicy = {
     // While the walks are shortening a counterexample, they get a full share.
     if (status.hasFinding === true) return shares.full;
     // If the result will rest on budgets or a bound, the check waits until the walks have looked beyond that limit.
-    // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+    // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
     if (endsAtBound(variant))
       return (status.ownWork ?? 0) < workBeyondBound(variant.ledger) ? shares.full : shares.paused;
     // If no prover is left, only the walks can still find a bug, so the check waits for them.

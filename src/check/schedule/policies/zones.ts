@@ -91,7 +91,7 @@ function isDue(ledger: CheckLedger): boolean {
   // This rule changes the schedule in `model-tests/searches/zones/zones.long.test.ts`.
   if (ledger.oddDelay !== undefined) return true;
   // If zones have proved a similar model, such as a mutant's original, they start at once.
-  // This rule changes the schedule of `check specs/examples/thresholds/backup-retention.js`.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/backup-retention.js`.
   if (ledger.settings.prefersZones === true) return true;
   if (!ledger.readsClock) return !hasUsersBound(ledger) && isDueWithoutClocks(ledger);
   const aging = ledger.last('aging')?.searches ?? [];
@@ -118,7 +118,7 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
   if (!primary.searches.some(mayProve))
     return primary.first?.limit === 'statesMax' && primary.allowsHelpers && reached.waitsLong;
   // If a counter will probably turn out to keep growing, zones start without waiting for the climb to confirm that.
-  // This rule changes the schedule of `check specs/examples/growing/election.ts`.
+  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (hasCounter && primary.allowsHelpers && ledger.options.mutant === undefined) return true;
   // If a delay of a hundred ticks or more multiplies the states, zones start at once.
   // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js`.
@@ -157,7 +157,7 @@ function leadWorkOf(search: ScheduledSearch): number {
   if (!canProve && ledger.hasAllStates) return withoutProof;
   // If zones are about to end, follow a hint at a violation, or are the only search that can run, they get the most
   // work.
-  // This rule changes the schedule of `check specs/examples/thresholds/credit-window.js`.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/credit-window.js`.
   if (search.status.isPromising === true || ledger.oddDelay !== undefined) return promising;
   // If a very long delay leaves a search in ticks little hope, zones get more work than usual.
   // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js`.
