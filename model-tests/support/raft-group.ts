@@ -1,7 +1,8 @@
 import { propertiesFor, type Protocol, type ViewOf } from '#faultline';
 import { raft, type roles } from '../../specs/raft/spec.ts';
 import { isLog } from '../../specs/raft/extensions/state.ts';
-import { groupState, replicatedGroup } from '../../specs/replicated-group/spec.ts';
+import { replicatedGroup } from '../../specs/replicated-group/spec.ts';
+import { groupState } from '../../specs/replicated-group/logs.ts';
 
 type View = ViewOf<typeof roles>;
 

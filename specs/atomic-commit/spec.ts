@@ -4,8 +4,10 @@ import { and, or, setup, stateIn } from 'xstate';
 import type { Decision, Vote } from './decision.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
+import { decisionsOf, type Transaction } from './transaction.ts';
 
-export type { Decision, Vote };
+export type { Decision, Transaction, Vote };
+export { allVotedYes } from './transaction.ts';
 export { commitMonitors } from './monitors.ts';
 
 /** The outcome of a transaction. */
@@ -80,52 +82,6 @@ const transaction = (participants: readonly string[]) =>
     },
   });
 
-/** What the logs contain about one transaction. It survives crashes. */
-export interface Transaction {
-  /** Missing if the coordinator may forget its decision. */
-  readonly coordinator?: Decision;
-  readonly participants: readonly { readonly vote: Vote; readonly decision: Decision }[];
-}
-
-/** The part of a view that is needed here. The charts of the processes have the tag `decided`. */
-interface Processes {
-  readonly processes: readonly {
-    readonly alive: boolean;
-    readonly paused?: boolean;
-    hasTag(tag: 'decided'): boolean;
-  }[];
-}
-
-/** Whether any process has made this decision. */
-export function someDecided(transaction: Transaction, decision: 'commit' | 'abort'): boolean {
-  return decisionsOf(transaction).includes(decision);
-}
-
-/** Whether all processes have made this decision. */
-export function allDecided(transaction: Transaction, decision: 'commit' | 'abort'): boolean {
-  return decisionsOf(transaction).every((decided) => decided === decision);
-}
-
-/** Whether every process that is up knows the decision. A paused one counts when it has resumed. */
-export function allUpDecided({ processes }: Processes): boolean {
-  return processes.every(
-    (process) => !process.alive || process.hasTag('decided') || process.paused === true,
-  );
-}
-
-/** Whether every process that had decided still has the same decision. */
-export function keepsDecisions(before: Transaction, after: Transaction): boolean {
-  const later = decisionsOf(after);
-  return decisionsOf(before).every(
-    (decision, index) => decision === null || decision === later[index],
-  );
-}
-
-/** Whether every participant has voted yes. */
-export function allVotedYes({ participants }: Transaction): boolean {
-  return participants.every(({ vote }) => vote === 'yes');
-}
-
 /**
  * Maps a transaction to a state of atomic commit, for protocols that refine it. The outcome is the first decision in
  * any log.
@@ -140,11 +96,6 @@ export function atomicCommitState(transaction: Transaction): AbstractState {
   return {
     processes: { transaction: { state: { outcome, ...Object.fromEntries(progress) } } },
   };
-}
-
-function decisionsOf({ coordinator, participants }: Transaction): readonly Decision[] {
-  const decisions = participants.map(({ decision }) => decision);
-  return coordinator === undefined ? decisions : [coordinator, ...decisions];
 }
 
 /** The size of the model. */

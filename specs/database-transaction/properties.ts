@@ -1,14 +1,12 @@
 import { monitor, observer, propertiesFor, weak } from '#faultline';
 import type { ProcessId, Received, ViewOf } from '#faultline';
 import {
-  allDecided,
   allVotedYes,
   atomicCommit,
   atomicCommitState,
-  keepsDecisions,
-  someDecided,
   type Transaction,
 } from '../atomic-commit/spec.ts';
+import { allDecided, keepsDecisions, someDecided } from '../atomic-commit/transaction.ts';
 import { areLeftWaiting } from '../two-phase-commit/blocking.ts';
 import { deliveries } from '../two-phase-commit/properties.ts';
 import type { Reading, roles, TransactionObserved, Version } from './spec.ts';

@@ -1,6 +1,6 @@
 import type { MutationsOf } from '#faultline';
 import { assign } from 'xstate';
-import { progressActions } from '../saga/spec.ts';
+import { progressActions } from '../saga/progress.ts';
 import type { roles } from './spec.ts';
 
 /**

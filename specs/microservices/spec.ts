@@ -15,7 +15,7 @@ import {
 import { assign, enqueueActions, setup } from 'xstate';
 import type { Stale } from '../redis-lock/fencing.ts';
 import { monitors } from '../saga/properties.ts';
-import { progressActions, progressGuards, serviceAt } from '../saga/spec.ts';
+import { progressActions, progressGuards, serviceAt } from '../saga/progress.ts';
 import type { Comp, CompOk, Exec, Fail, Mode, Ok } from '../saga/spec.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';

@@ -21,7 +21,6 @@ export type {
   Stored,
   Token,
 } from '../redlock/server.ts';
-export { isSame } from '../redlock/server.ts';
 
 /** Client to server: SET key token NX PX, and INCR fence if the key was absent, in one script. */
 export type Set = redis.Set & Lifetime;

@@ -7,7 +7,6 @@ import {
   reply,
   role,
   send,
-  sharedEffect,
   withEvent,
   type ProcessId,
   type Received,
@@ -21,6 +20,7 @@ import { mutations } from './mutations.ts';
 import { confirmingOrchestrator, lockingService, withPivot } from './options/options.ts';
 import { monitors, noLostUpdate, properties } from './properties.ts';
 import { survivors } from './survivors.ts';
+import { progressActions, progressGuards, serviceAt } from './progress.ts';
 
 /** Orchestrator to service: execute your step (T). The sender identifies the saga. */
 export type Exec = { readonly type: 'exec' };
@@ -59,36 +59,6 @@ export interface Log {
   readonly mode: Mode;
   /** The index of the current service; -1 when no step is left to compensate. */
   readonly position: number;
-}
-
-/** What an orchestrator knows. */
-interface Progress extends Log {
-  /** The services, in the order of their steps. */
-  readonly services: readonly [ProcessId, ...ProcessId[]];
-}
-
-interface Arguments {
-  readonly context: Progress;
-}
-
-/** Guards on the progress of a saga, for each chart that runs one. */
-export const progressGuards = {
-  isIn: ({ context }: Arguments, mode: Mode) => context.mode === mode,
-  isExpected: ({ context }: Arguments, { from }: Received<Ok | Fail | CompOk>) =>
-    context.services[context.position] === from,
-  allExecuted: ({ context }: Arguments) => context.position === context.services.length,
-  allCompensated: ({ context }: Arguments) => context.position < 0,
-};
-
-/** Actions that move a saga to the next step, and back. */
-export const progressActions = {
-  nextStep: sharedEffect<Log>(assign({ position: ({ context }) => context.position + 1 })),
-  previousStep: sharedEffect<Log>(assign({ position: ({ context }) => context.position - 1 })),
-};
-
-/** The service whose step is current; the first one if there is none. */
-export function serviceAt({ services, position }: Omit<Progress, 'mode'>): ProcessId {
-  return services[position] ?? services[0];
 }
 
 /**

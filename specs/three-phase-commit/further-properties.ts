@@ -1,12 +1,12 @@
 import { propertiesFor, type ViewOf } from '#faultline';
 import {
-  allDecided,
   allVotedYes,
   atomicCommit,
   atomicCommitState,
   type Decision,
   type Transaction,
 } from '../atomic-commit/spec.ts';
+import { allDecided } from '../atomic-commit/transaction.ts';
 import { violatedWithQuorums } from './extensions/quorum.ts';
 import type { Phase, roles } from './spec.ts';
 

@@ -1,12 +1,11 @@
 import { propertiesFor, type ViewOf } from '#faultline';
 import {
-  allDecided,
   allVotedYes,
   atomicCommit,
   atomicCommitState,
-  someDecided,
   type Transaction,
 } from '../atomic-commit/spec.ts';
+import { allDecided, someDecided } from '../atomic-commit/transaction.ts';
 import { areLeftWaiting, hasRecovered } from './blocking.ts';
 import { keepsDecision } from './extensions/presumption.ts';
 import { fair } from './properties.ts';

@@ -1,6 +1,5 @@
 import { boolean, choice, defineProtocol, type ValuesOf } from '#faultline';
 import { extendRole } from '../helpers/extend-role.ts';
-import type { VectorClock } from './chart.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
 import * as core from './model.ts';
@@ -17,12 +16,12 @@ const parameters = {
   ...core.parameters,
   addressed: boolean({
     says: 'whether the label of a send names its receiver, as lessons need',
-    group: 'For lessons and older traces',
+    group: 'For lessons',
   }),
   smaller: choice(['strictly', 'or-equal'], {
     says: 'whether the strong clock condition takes an equal clock for a smaller one',
-    group: 'For lessons and older traces',
     legacy: 'or-equal',
+    isHidden: true,
   }),
 };
 
@@ -45,11 +44,6 @@ const strongClockCondition: typeof properties.strongClockCondition = {
     properties.strongClockCondition.holds(view) &&
     (view.parameters.smaller === 'strictly' || properties.distinctClocks.holds(view)),
 };
-
-/** The numbers of a vector clock, in the order of the processes: `[2, 0]`. */
-export function clockText(clock: VectorClock): string {
-  return `[${Object.values(clock).join(', ')}]`;
-}
 
 /** Vector clocks: timestamps that show exactly which events happened before which. */
 export const vectorClocks = defineProtocol({

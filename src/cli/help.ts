@@ -1,5 +1,5 @@
 import { wrap } from '../report/text-layout.ts';
-import { rangeOf } from '../protocol/parameters.ts';
+import { shownParameters, rangeOf } from '../protocol/parameters.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { commandGroups, commands } from './command-table.ts';
 import type { CommandDeclaration, OptionDeclaration } from './options/declaration.ts';
@@ -87,7 +87,7 @@ function commandHelp(
 }
 
 function parameterHelp({ title, parameters }: Protocol): readonly string[] {
-  const rows = Object.entries(parameters).map(([name, parameter]) => {
+  const rows = shownParameters(parameters).map(([name, parameter]) => {
     const { says, default: value } = parameter;
     const about = `${rangeOf(parameter)} (default: ${String(value)})`;
     return [`${flagOf(name)} <value>`, says === undefined ? about : `${says}: ${about}`] as const;

@@ -7,6 +7,7 @@ import { counted } from '../report/text-layout.ts';
 import type { CatchingSizes } from './catching-sizes.ts';
 import { doubtList, doubtTexts, isVacuity, type SizeDoubts } from './doubts.ts';
 import { code, codes, groupedDigits, joined, plain, table, type Part } from './markdown.ts';
+import { shownParameters } from '../protocol/parameters.ts';
 
 /** What the tables say about the check of a size. The JSON form of a check is one. */
 export interface SizeResult
@@ -98,7 +99,7 @@ export function sectionsOf(page: string): readonly string[] {
 
 /** The parameters and the state count of each size, and the default parameters. */
 export function sizesTable(protocol: Protocol, sizes: readonly SizeResult[]): Part {
-  const defaults = Object.entries(protocol.parameters).map(
+  const defaults = shownParameters(protocol.parameters).map(
     ([name, parameter]) => [name, parameter.default] as const,
   );
   const rows = sizes.map((check) => {

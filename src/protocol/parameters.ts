@@ -42,6 +42,8 @@ export interface ChoiceParameter<Choice extends string = string> {
    * parameter changes the default behavior, so that old traces still open.
    */
   readonly legacy?: Choice;
+  /** Whether the help, the pages and the lab omit the parameter, because only old traces set it. @internal */
+  readonly isHidden?: boolean;
   /** A description for `--help`. */
   readonly says?: string;
   /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
@@ -119,6 +121,8 @@ export function choice<const Choice extends string>(
     readonly default?: Fixed<Choice>;
     /** The value for traces and links that were stored before the protocol had this parameter. */
     readonly legacy?: Fixed<Choice>;
+    /** @internal */
+    readonly isHidden?: boolean;
     /** A description for `--help`. */
     readonly says?: string;
     /** The title of the option that the parameter belongs to. Leave it out for the protocol's core. */
@@ -128,6 +132,11 @@ export function choice<const Choice extends string>(
   const parameter = { kind: 'choice', choices, default: choices[0], ...options } as const;
   checkedValue('The default', parameter, parameter.default);
   return parameter;
+}
+
+/** The parameters that users are shown, with their names. */
+export function shownParameters(parameters: ParameterRecord): readonly [string, Parameter][] {
+  return Object.entries(parameters).filter(([, one]) => !('isHidden' in one && one.isHidden));
 }
 
 /** Describes the possible values of a parameter, for example `a whole number from 1 to 9`. */

@@ -2,7 +2,8 @@ import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { caughtBy } from '../../../model-tests/support/caught.ts';
 import { raftGroup } from '../../../model-tests/support/raft-group.ts';
-import { groupState, logsOf, replicatedGroup, startsWith } from '../spec.ts';
+import { replicatedGroup } from '../spec.ts';
+import { groupState, logsOf, startsWith } from '../logs.ts';
 
 describe('A replicated group', () => {
   it('has one state per log without a leader, and one per log and extension known to a leader', () => {

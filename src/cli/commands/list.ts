@@ -1,6 +1,6 @@
 import { coreOf, groupsOf, type Core } from '../../protocol/groups.ts';
 import { modelForRuns, needsLiveRuns } from '../../protocol/model.ts';
-import { resolveParameters, type Parameter } from '../../protocol/parameters.ts';
+import { shownParameters, resolveParameters, type Parameter } from '../../protocol/parameters.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { propertyText } from '../../report/text/check-text.ts';
@@ -149,7 +149,7 @@ function coreIfValid(protocol: Protocol): Core | undefined {
 }
 
 function parametersIn({ parameters }: Protocol, group: string | undefined): List[1] {
-  return Object.entries(parameters)
+  return shownParameters(parameters)
     .filter(([, parameter]) => parameter.group === group)
     .map(([name, parameter]) => [`${flagOf(name)} ${choicesOf(parameter)}`, parameter.says ?? '']);
 }

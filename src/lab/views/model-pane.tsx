@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import type { Parameter } from '../../protocol/parameters.ts';
+import { shownParameters, type Parameter } from '../../protocol/parameters.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { applyMutation, beginIn, changeModel, isSmallest } from '../commands/steps.ts';
 import {
@@ -24,7 +24,7 @@ export function ModelPane({ shown }: { readonly shown: OpenModel }) {
       <StartChooser />
       <details>
         <summary>Parameters and budgets</summary>
-        {Object.entries(parameters).map(([name, parameter]) => (
+        {shownParameters(parameters).map(([name, parameter]) => (
           <ParameterField
             key={name}
             name={name}
