@@ -42,7 +42,7 @@ export const parameters = {
   rules: choice(['current', 'earlier'], {
     says: 'earlier, for old traces: non-members start elections, and pre-votes are requested twice',
     legacy: 'earlier',
-    isHidden: true,
+    onlyFor: 'old traces',
   }),
 };
 

@@ -21,7 +21,7 @@ const parameters = {
   smaller: choice(['strictly', 'or-equal'], {
     says: 'whether the strong clock condition takes an equal clock for a smaller one',
     legacy: 'or-equal',
-    isHidden: true,
+    onlyFor: 'old traces',
   }),
 };
 

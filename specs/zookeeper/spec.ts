@@ -130,7 +130,7 @@ const parameters = {
   expired: choice(['silent', 'notified'], {
     says: 'whether the watches of a session are silent when it expires, or report its own nodes',
     legacy: 'notified',
-    isHidden: true,
+    onlyFor: 'old traces',
   }),
 };
 

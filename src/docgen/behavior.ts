@@ -49,7 +49,7 @@ const state: Record<string, Layout> = {
 };
 state.states = { '*': state };
 const notes = fields('harm', 'source');
-const parameter = fields('says', 'group', 'isHidden');
+const parameter = fields('says', 'group', 'onlyFor');
 const protocol = {
   ...fields('title', 'about', 'source', 'sizeDescriptions', 'promises', 'survivors', 'logs'),
   ...fields('aliases', 'scene', 'looks', 'resource', 'sentences', 'situations', 'freePlay'),

@@ -42,8 +42,8 @@ export interface ChoiceParameter<Choice extends string = string> {
    * parameter changes the default behavior, so that old traces still open.
    */
   readonly legacy?: Choice;
-  /** Whether the help, the pages and the lab omit the parameter, because only old traces set it. @internal */
-  readonly isHidden?: boolean;
+  /** Hides the parameter from the help, the pages and the lab. @internal */
+  readonly onlyFor?: 'old traces';
   /** A description for `--help`. */
   readonly says?: string;
   /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
@@ -122,7 +122,7 @@ export function choice<const Choice extends string>(
     /** The value for traces and links that were stored before the protocol had this parameter. */
     readonly legacy?: Fixed<Choice>;
     /** @internal */
-    readonly isHidden?: boolean;
+    readonly onlyFor?: 'old traces';
     /** A description for `--help`. */
     readonly says?: string;
     /** The title of the option that the parameter belongs to. Leave it out for the protocol's core. */
@@ -136,7 +136,7 @@ export function choice<const Choice extends string>(
 
 /** The parameters that users are shown, with their names. */
 export function shownParameters(parameters: ParameterRecord): readonly [string, Parameter][] {
-  return Object.entries(parameters).filter(([, one]) => !('isHidden' in one && one.isHidden));
+  return Object.entries(parameters).filter(([, one]) => !('onlyFor' in one));
 }
 
 /** Describes the possible values of a parameter, for example `a whole number from 1 to 9`. */
