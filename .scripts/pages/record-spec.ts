@@ -39,8 +39,13 @@ import {
  * Checks a protocol in its sizes with the command line, finds a size that catches each mutation, and writes its `results.json`.
  *
  * @param only - Keeps the records of all other sizes, and of the mutations that they catch. New sizes are always checked.
+ * @param keepsTimes - Keeps the recorded CPU time of each size whose number of states is still the same.
  */
-export async function recordSizes(protocol: Protocol, only?: readonly string[]): Promise<void> {
+export async function recordSizes(
+  protocol: Protocol,
+  only?: readonly string[],
+  keepsTimes = false,
+): Promise<void> {
   const { id } = protocol;
   const before = recordOf(id);
   const names = Object.keys(protocol.sizes);
@@ -57,6 +62,8 @@ export async function recordSizes(protocol: Protocol, only?: readonly string[]):
     const old = before.sizes[size];
     const isKept = kept.includes(size);
     sizes[size] = isKept ? old! : summarize(await checkOnce(size), old);
+    if (keepsTimes && old?.distinct === sizes[size].distinct)
+      sizes[size] = { ...sizes[size], cpuSeconds: old.cpuSeconds };
     const found = isKept ? before.verdicts?.[size] : withDoubts(protocol, await checkOnce(size));
     if (found !== undefined) verdicts[size] = found;
   }

@@ -20,6 +20,8 @@ const { values: options, positionals: words } = parseArgs({
     record: { type: 'boolean', default: false },
     /** `--only=tiny,small` records only these sizes, and what has no record yet. `--only=` names no size. */
     only: { type: 'string' },
+    /** Keeps the recorded CPU times of sizes whose counts stay the same. Use it on a busy or slow machine. */
+    'keep-times': { type: 'boolean', default: false },
     /** Records the answers with which the specs' pages open in the lab. */
     answer: { type: 'boolean', default: false },
     /** Checks the specs under every fault, for their tables "What does it survive?". */
@@ -43,7 +45,7 @@ if (chosen.length === 0) fail(`No generated page has "${words.join('" or "')}" i
 for (const protocol of everySpec) {
   const readme = `specs/${protocol.id}/README.md`;
   if (!chosen.some(({ path }) => path === readme)) continue;
-  if (options.record) await recordSizes(protocol, options.only?.split(','));
+  if (options.record) await recordSizes(protocol, options.only?.split(','), options['keep-times']);
   if (options.answer || recordsAll) await recordOpening(protocol);
   if (options.faults || recordsAll) {
     update(readme, withSection(readPage(readme), 'survival', await survivalSection(protocol)));

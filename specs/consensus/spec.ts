@@ -1,10 +1,9 @@
-import { defineProtocol, integer, role } from '#faultline';
+import { defineProtocol, integer, processIds, role } from '#faultline';
 import type { AbstractState, ValuesOf, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { isAllowed } from '../helpers/possible-faults.ts';
-import { valueNames } from './values.ts';
 
 export { consensusMonitors } from './monitors.ts';
 
@@ -138,6 +137,15 @@ export const consensus = defineProtocol({
   looks,
   sentences,
 });
+
+/**
+ * The names of the values that can be chosen: `v1`, `v2` and so on.
+ *
+ * @param count - The number of values, at least 1.
+ */
+export function valueNames(count: number): readonly string[] {
+  return processIds('v', count);
+}
 
 /**
  * Maps chosen values to a state of consensus, for protocols that refine it.

@@ -2,8 +2,7 @@ import { historyIn, monitor, processIds, propertiesFor, weak } from '#faultline'
 import type { ProcessId, Received, ViewOf } from '#faultline';
 import { assign, setup } from 'xstate';
 import { isMajority } from '../helpers/majority.ts';
-import { chosenLog, consensus } from '../consensus/spec.ts';
-import { valueNames } from '../consensus/values.ts';
+import { chosenLog, consensus, valueNames } from '../consensus/spec.ts';
 import { choices } from '../paxos/properties.ts';
 import { isValueChosen, withVote, type Votes } from '../paxos/votes.ts';
 import { clients, hasRead } from './clients.ts';

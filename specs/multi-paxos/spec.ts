@@ -12,7 +12,7 @@ import type { ProcessId, Received, Sent, ValuesOf } from '#faultline';
 import { assign, emit, enqueueActions, setup } from 'xstate';
 import { isMajority } from '../helpers/majority.ts';
 import { isAllowed } from '../helpers/possible-faults.ts';
-import { valueNames } from '../consensus/values.ts';
+import { valueNames } from '../consensus/spec.ts';
 import type { Ballot, Proposal } from '../paxos/spec.ts';
 import { answerFor, callOf, type Client, type Served } from './clients.ts';
 import { looks, outage, sentences } from './lab/looks.ts';

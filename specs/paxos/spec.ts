@@ -1,6 +1,6 @@
 import { boolean, defineProtocol, integer, processIds, role, type ValuesOf } from '#faultline';
 import { isAllowed, possibleCrashes } from '../helpers/possible-faults.ts';
-import { valueNames } from '../consensus/values.ts';
+import { valueNames } from '../consensus/spec.ts';
 import { acceptor, learner, proposer } from './chart.ts';
 import { ballotTable, looks, outage, sentences } from './lab/looks.ts';
 import { textbookRuns } from './lab/textbook-runs.ts';
