@@ -19,9 +19,8 @@ export {
   type Promises,
   type MutationsOf,
   type Protocol,
-  monitor,
-  type Monitor,
 } from '../protocol/protocol.ts';
+export { monitor, type Monitor } from '../protocol/monitor.ts';
 export type { TextbookRun } from '../protocol/textbook-run.ts';
 export { protocolOfMachine } from '../check/machine/protocol-of-machine.ts';
 export type { MachineEvent, MachineNotes, SingleMachine } from '../protocol/machine.ts';

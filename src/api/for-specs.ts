@@ -3,7 +3,7 @@
 export { FaultlineError } from '../base/errors.ts';
 export { boolean, choice, integer } from '../protocol/parameters.ts';
 export { nonceType, processIds, role } from '../protocol/role.ts';
-export { monitor } from '../protocol/protocol.ts';
+export { monitor } from '../protocol/monitor.ts';
 export { defaultFairness, propertiesFor, strong, weak } from '../protocol/property.ts';
 export { withTag } from '../protocol/view.ts';
 export { defineProtocol } from '../protocol/protocol.ts';

@@ -4,9 +4,10 @@ import { errorCodes, FaultlineError, unreachable } from './errors.ts';
 import { BreadthFirst } from '../engine/explore/breadth-first.ts';
 import { KernelMemory } from '../engine/explore/kernel/memory.ts';
 import { modelOf } from '../protocol/model.ts';
-import { defineProtocol, monitor } from '../protocol/protocol.ts';
+import { defineProtocol } from '../protocol/protocol.ts';
+import { monitor } from '../protocol/monitor.ts';
 import { role } from '../protocol/role.ts';
-import { Layout } from '../engine/system/slot-tables.ts';
+import { Layout } from '../engine/system/layout.ts';
 
 describe('FaultlineError', () => {
   it('says the code, the problem and what to do', () => {

@@ -1,4 +1,4 @@
-import type { Monitor } from '../protocol/protocol.ts';
+import type { Monitor } from '../protocol/monitor.ts';
 import type { Role } from '../protocol/role.ts';
 import { monitorChart } from '../report/pictures/chart/graph.ts';
 import { shellWord } from '../report/text-layout.ts';

@@ -1,6 +1,7 @@
 import { startJob, startNow, stopWhen, type JobPool } from '../base/jobs.ts';
 import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
-import type { Monitor, Protocol } from '../protocol/protocol.ts';
+import type { Monitor } from '../protocol/monitor.ts';
+import type { Protocol } from '../protocol/protocol.ts';
 import type { Role } from '../protocol/role.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 import { outlineWithCode, type ChartOutline } from '../engine/statechart/chart-outline.ts';

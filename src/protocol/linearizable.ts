@@ -9,7 +9,7 @@ import {
   type SequentialObject,
 } from './history.ts';
 import { monitorRules } from './observer.ts';
-import { monitor, type Monitor, type MonitorNotes } from './protocol.ts';
+import { monitor, type Monitor, type MonitorNotes } from './monitor.ts';
 import type { MonitorView } from './view.ts';
 import { quickWorkMax, searchOrder, workMax, type Placed } from './order-search.ts';
 import { ResultTable } from './result-table.ts';

@@ -2,37 +2,19 @@
  * Turns a protocol into a model: one choice of parameters, mutation, network, faults and time. Every search runs on a
  * model.
  */
-import type { NamedStimulus } from './stimulus-objects.ts';
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError, type Keys } from '../base/errors.ts';
-import { memoize } from '../base/maps.ts';
 import {
   countedFaults,
   isCounted,
-  isInScope,
-  limitOf,
   type FaultKind,
   type Faults,
   type Network,
-  type PartitionFault,
   type Time,
 } from './faults.ts';
-import type { RoleLogRules } from './log-rules.ts';
 import { didYouMean } from './nearest.ts';
 import { resolveParameters, type ParameterValues } from './parameters.ts';
-import type { Program } from './program.ts';
-import type { Mutation, Protocol } from './protocol.ts';
-import {
-  processIds,
-  type ActorAnswers,
-  type AwaitedBy,
-  type ChooseStimuli,
-  type IsObsolete,
-  type ProcessId,
-  type ProcessInfo,
-  type Role,
-  type RoleRecord,
-} from './role.ts';
+import type { Protocol } from './protocol.ts';
 import {
   validateExpectations,
   validateFailures,
@@ -43,69 +25,16 @@ import {
 import { chosenFaults, withoutIncluded, type FaultChoices } from './chosen-faults.ts';
 import { uncountedExcuses, whyRuledOut } from './premises.ts';
 import { misleadingFaults, validateSilentTags } from './silent-tags.ts';
-import { withoutClock } from './without-clock.ts';
-import { withoutLateReplies } from './late-requests.ts';
-import { withEndingConnections } from './server-crashes.ts';
-import { noticesRestarts, type ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
 import { isSameData } from './plain-data.ts';
-import { frozenCopy } from './values/copies.ts';
-import { isObject } from './records.ts';
-import { declaredNames } from './stimulus-objects.ts';
 import type { Budgets } from './budgets.ts';
-
-/** Chooses among the stimuli of one local state. It gives the same answer each time. @hidden */
-export type StimulusSample = (all: readonly NamedStimulus[]) => readonly NamedStimulus[];
-
-/** One process of a model: its chart and its inputs. */
-export interface ProcessDeclaration {
-  readonly id: ProcessId;
-  readonly role: string;
-  /** Counts from 0 within the role. */
-  readonly index: number;
-  readonly chart: AnyStateMachine;
-  /** The possible inputs. Each one adds initial states. */
-  readonly inputs: readonly unknown[];
-  /**
-   * The role's fixed stimuli. Empty if they depend on the local state. `stimuliIn` gives those of a state in both
-   * cases.
-   */
-  readonly stimuli: readonly { readonly type: string }[];
-  /** The role's function `stimuli`, if it reads the local state of this process. */
-  readonly chooseStimuli?: ChooseStimuli | undefined;
-  /** Present if a system is to try only a sample of the stimuli. It is called once for each local state. @internal */
-  readonly sampleStimuli?: (() => StimulusSample) | undefined;
-  /** The declared answers of the actors that the chart invokes, by name. */
-  readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
-  readonly durable: readonly string[];
-  /** The processes that each timer waits for, by timer name. */
-  readonly awaits: Readonly<Record<string, AwaitedBy>>;
-  /** Whether the timers in `awaits` treat a paused process as down. */
-  readonly suspectsPaused?: boolean;
-  /** The time between two heartbeats of a client, if the role declares it. */
-  readonly heartbeatMs?: number;
-  /** For timers in `awaits`, the tags of a process that won't answer. */
-  readonly givesUpOn?: Role['givesUpOn'];
-  /** The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are none. */
-  readonly failures?: readonly string[];
-  /** For each type of message that it sends, the field whose items arrive in any order. */
-  readonly anyOrder?: NonNullable<Role['anyOrder']>;
-  /** The fields of its messages that an implementation needn't send. */
-  readonly ghostFields?: readonly string[];
-  readonly obsolete?: IsObsolete | undefined;
-  /** Present only while a log is followed. */
-  readonly logRules?: RoleLogRules;
-  /** Present if the process is a ready-made server. */
-  readonly server?: ServerTraits;
-  /** See the field of `Role`. @internal */
-  readonly revivesSessions?: boolean;
-  /** See the field of `Role`. @internal */
-  readonly rules?: Role['rules'];
-  /** Present if the process runs ordinary code. Its chart is then empty. */
-  readonly program?: Program;
-  /** What happens when the chart leaves the model. The processes of a role share it. @internal */
-  readonly policy: ProcessPolicy;
-}
+import { validateCounts, validateLimits } from './model-size.ts';
+import {
+  type ProcessDeclaration,
+  roleUnder,
+  processesOf,
+  rolesForModel,
+} from './process-declarations.ts';
 
 /** One monitor of a model. */
 export interface MonitorDeclaration {
@@ -253,7 +182,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     faults: chosenFaults(mutation?.faults ?? protocol.faultsFor(parameters), choices.faults ?? {}),
   };
   const time = { ...(mutation?.time ?? protocol.timeFor(parameters)), ...choices.time };
-  const roles = rolesOf(protocol, parameters);
+  const roles = rolesForModel(protocol, parameters);
   validateRoles(roles);
   validateCounts(roles);
   validateSilentTags(roles);
@@ -303,7 +232,7 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
 export function withoutMutation(model: Model, part: 'charts' | 'environment'): Model {
   const { protocol, parameters } = model;
   if (part === 'charts') {
-    const roles = Object.entries(rolesOf(protocol, parameters));
+    const roles = Object.entries(rolesForModel(protocol, parameters));
     const processes = roles.flatMap(([name, role]) => processesOf(name, role, undefined));
     return { ...model, mutation: undefined, processes };
   }
@@ -337,108 +266,6 @@ export function withFlags(
     ...(givesUp ? misleadingFaults(model).filter((kind) => !isCounted(model, kind)) : []),
   ]);
   return flagged.size === 0 ? model : { ...model, flagged: [...flagged] };
-}
-
-/**
- * The charts that a role can run, with any size, parameter value or mutation.
- *
- * @param role - By default, those of all roles.
- */
-export function* chartsEver(protocol: Protocol, role?: string): Generator<AnyStateMachine> {
-  const mutations = Object.values(protocol.mutations);
-  for (const given of parametersEver(protocol)) {
-    for (const [name, { chart }] of Object.entries(rolesIfAny(protocol, given))) {
-      if (role !== undefined && role !== name) continue;
-      yield chart;
-      for (const { charts } of mutations) if (charts?.[name]) yield memoized(charts[name])(chart);
-    }
-  }
-}
-
-/** The models of a protocol with any size or parameter value. Leaves out the combinations that the protocol rejects. */
-export function* modelsEver(protocol: Protocol): Generator<Model> {
-  for (const parameters of parametersEver(protocol)) {
-    const model = modelIfAny(protocol, { parameters });
-    if (model !== undefined) yield model;
-  }
-}
-
-/** The default parameters, those of each size and mutation, and further values to try. */
-function parametersEver(protocol: Protocol): readonly ParameterValues[] {
-  const ofMutations = Object.values(protocol.mutations).map((one) => one.parameters ?? {});
-  const named = [...Object.values(protocol.sizes), ...ofMutations] as readonly ParameterValues[];
-  return [{}, ...named, ...variationsOf(protocol)];
-}
-
-/** The model for some choices. Undefined if the protocol rejects them. */
-function modelIfAny(protocol: Protocol, choices: ModelChoices): Model | undefined {
-  try {
-    return modelOf(protocol, choices);
-  } catch {
-    // The author's function `roles` can reject parameters with any error.
-    return undefined;
-  }
-}
-
-/** Caches the mutated copies of charts. Most sizes share a chart, and each replay of a trace asks for its copies again. */
-const memoized = memoize((change: (chart: AnyStateMachine) => AnyStateMachine) => memoize(change));
-
-/** The roles for some parameter values. None if the protocol rejects their combination. */
-function rolesIfAny(protocol: Protocol, given: object): RoleRecord {
-  try {
-    return protocol.rolesFor(resolveParameters(protocol.parameters, given as ParameterValues));
-  } catch {
-    return {};
-  }
-}
-
-/** The number of values of an integer to try besides its maximum, and of combinations of all parameters. */
-const valuesMax = 16;
-const combinationsMax = 128;
-
-/** Parameter values to try: all combinations if there are few, and otherwise each value of one parameter at a time. */
-function variationsOf({ parameters }: Protocol): readonly ParameterValues[] {
-  const each = Object.entries(parameters).map(([name, parameter]) =>
-    valuesOf(parameter).map((value): ParameterValues => ({ [name]: value })),
-  );
-  if (each.reduce((count, { length }) => count * length, 1) > combinationsMax) return each.flat();
-  return each.reduce(
-    (all, next) => all.flatMap((some) => next.map((one) => ({ ...some, ...one }))),
-    [{}],
-  );
-}
-
-function valuesOf(parameter: Protocol['parameters'][string]): readonly ParameterValues[string][] {
-  if (parameter.kind === 'boolean') return [true, false];
-  if (parameter.kind !== 'integer') return parameter.choices;
-  const { min, max } = parameter;
-  return [...Array.from({ length: Math.min(max - min, valuesMax) }, (_, at) => min + at), max];
-}
-
-/**
- * The model with one parameter changed: a switch or choice to another value, then a count of 0 or 1 to the next. Leaves out
- * the combinations that the protocol rejects.
- */
-export function* neighborsOf(model: Model): Generator<Model, void> {
-  const { protocol, mutation } = model;
-  for (const parameters of nearbyParameters(model)) {
-    const neighbor = modelIfAny(protocol, { parameters, mutation });
-    if (neighbor === undefined) continue;
-    yield neighbor;
-  }
-}
-
-function nearbyParameters({ protocol, parameters }: Model): readonly ParameterValues[] {
-  return Object.entries(protocol.parameters)
-    .sort(([, one], [, other]) => Number(one.kind === 'integer') - Number(other.kind === 'integer'))
-    .flatMap(([name, parameter]) => {
-      const own = parameters[name]!;
-      const isNeighbor = (value: unknown) =>
-        typeof own === 'number' ? own <= 1 && value === own + 1 : value !== own;
-      return valuesOf(parameter)
-        .filter(isNeighbor)
-        .map((value) => ({ ...parameters, [name]: value }));
-    });
 }
 
 /** The names of the properties that don't apply to the model's parameters and faults. */
@@ -504,162 +331,10 @@ function startsOf(
 export function withServersUnder(model: Model, faults: Faults): Model {
   const { protocol, parameters } = model;
   const mutation = model.mutation === undefined ? undefined : protocol.mutations[model.mutation];
-  const processes = Object.entries(rolesOf(protocol, parameters)).flatMap(([name, role]) =>
+  const processes = Object.entries(rolesForModel(protocol, parameters)).flatMap(([name, role]) =>
     processesOf(name, roleUnder(faults, name, role), mutation),
   );
   return { ...model, processes };
-}
-
-/** The role as these faults need it: a server gets the rules for restarts and crashes only if they can happen. */
-function roleUnder({ crash }: Faults, name: string, role: Role): Role {
-  const { server } = role;
-  if (server === undefined) return role;
-  const mayRestart = crash?.restart === true;
-  const mayCrash =
-    limitOf(crash) > 0 && idsOf(name, role).some((id) => isInScope(crash!, { id, role: name }));
-  const isCurrent = !hasEarlierRules(role);
-  let changed = role;
-  if (isCurrent) changed = { ...role, ...server.withLag?.(role) };
-  if (mayCrash && mayRestart && isCurrent)
-    changed = { ...changed, ...server.withCrashes?.(changed as never) };
-  const closes = mayRestart && noticesRestarts(server);
-  if (closes) changed = { ...changed, ...server.withRestarts!(changed) };
-  const connection = mayCrash && server.isOrdered ? server.connection : undefined;
-  const lateRequests = closes && isCurrent ? server.lateRequests : undefined;
-  changed = { ...changed, server: { ...changed.server!, connection, lateRequests } };
-  if (connection) changed = withEndingConnections(changed, connection);
-  return lateRequests ? withoutLateReplies(changed, lateRequests) : changed;
-}
-
-/** Whether a role follows older rules for connections and heartbeats, as in an older trace, `faultline run` and its logs. @internal */
-export function hasEarlierRules(
-  role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
-): boolean {
-  const { rules, revivesSessions } = role;
-  return (rules !== undefined && rules !== 'beforeLag') || revivesSessions === true;
-}
-
-function idsOf(name: string, { count }: Role): readonly ProcessId[] {
-  return count === undefined ? [name] : processIds(name, count);
-}
-
-/** Makes the processes of a role. They run the mutated chart if the mutation changes it. */
-function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | undefined) {
-  const chart = mutation?.charts?.[name]?.(role.chart) ?? role.chart;
-  const policy = role.makePolicy?.() ?? strictPolicy();
-  // A check freezes the answers of actors, so it takes a copy. No chart can tell, because each delivery is a copy
-  // anyway.
-  const actors = frozenCopy(role.actors);
-  return idsOf(name, role).map((id, index): ProcessDeclaration => {
-    const info = { id, index };
-    const inputs = inputsOf(role, name, info);
-    const { stimuli, ...chosen } = declaredStimuli(role, name, info);
-    return {
-      id,
-      role: name,
-      index,
-      chart,
-      policy,
-      inputs,
-      stimuli:
-        policy.lent !== undefined && areEvents(stimuli)
-          ? declaredNames(stimuli, () => role.stimuliOf(info))
-          : frozenCopy(stimuli),
-      ...chosen,
-      ...(actors && { actors }),
-      durable: mutation?.durable?.[name] ?? role.durable,
-      awaits: role.awaits,
-      ...(role.suspectsPaused === true && { suspectsPaused: true }),
-      ...(role.heartbeatMs !== undefined && { heartbeatMs: role.heartbeatMs }),
-      ...(role.givesUpOn && { givesUpOn: role.givesUpOn }),
-      ...(role.failures && { failures: role.failures }),
-      ...(role.anyOrder && { anyOrder: role.anyOrder }),
-      ...(role.ghostFields && { ghostFields: role.ghostFields }),
-      ...(role.obsolete && { obsolete: role.obsolete }),
-      ...(role.server && { server: role.server }),
-      ...(role.revivesSessions && { revivesSessions: true }),
-      ...(role.rules && { rules: role.rules }),
-      ...(role.program && { program: role.program }),
-    };
-  });
-}
-
-/** Whether a role lists some events. Anything else is rejected later. */
-function areEvents(stimuli: unknown): boolean {
-  return Array.isArray(stimuli) && stimuli.length > 0 && stimuli.every(isObject);
-}
-
-/**
- * Calls a role's function `stimuli` without a local state. If it doesn't ask for one, its list applies in every state.
- *
- * @throws FaultlineError `FL206` if the list depends on chance.
- */
-function declaredStimuli(
-  { stimuliOf, chooseStimuli }: Role,
-  name: string,
-  info: ProcessInfo,
-): Pick<ProcessDeclaration, 'stimuli' | 'chooseStimuli'> {
-  if (chooseStimuli === undefined) return { stimuli: stimuliOf(info) };
-  let readCount = 0;
-  const get = (): never => {
-    readCount += 1;
-    throw new Error('There is no local state yet.');
-  };
-  const call = (local: PropertyDescriptor) => {
-    const process = { ...info };
-    for (const key of ['context', 'matches', 'hasTag']) Object.defineProperty(process, key, local);
-    const called = withoutClock(() => stimuliOf(process));
-    // An async function is refused later, and its rejection must not end the program first.
-    if (called.value instanceof Promise) called.value.catch(() => undefined);
-    return called;
-  };
-  // A function that spreads its argument into an event gets the id and the index only.
-  const { value, failure, used } = call({ get });
-  if (readCount === 0 && failure !== undefined) call({ enumerable: true, get });
-  if (readCount === 0) {
-    // The function may also read the state from a copy of its argument, and tolerate that the state is missing there.
-    const read = (_: unknown, key: PropertyKey) => (key === 'toJSON' ? undefined : get());
-    call({ enumerable: true, value: new Proxy(get, { get: read, has: get, ownKeys: get }) });
-  }
-  if (readCount > 0) return { stimuli: [], chooseStimuli };
-  if (used?.name.startsWith('Math.random') === true) {
-    throw new FaultlineError(
-      'FL206',
-      `The function "stimuli" of role "${name}" reads ${used.name}, so its result is not repeatable.`,
-      'return all events that are possible: a check tries each of them.',
-    );
-  }
-  return { stimuli: used === undefined && failure === undefined ? value : stimuliOf(info) };
-}
-
-/**
- * Calls the protocol's function `roles`.
- *
- * @throws FaultlineError `FL206` if the roles depend on chance. A time, as in a context that notes its start, is
- *   allowed.
- */
-function rolesOf(protocol: Protocol, parameters: ParameterValues): RoleRecord {
-  const { value, failure, used } = withoutClock(() => protocol.rolesFor(parameters));
-  if (used?.name.startsWith('Math.random') === true)
-    throw unsteady('The function "roles"', used.name);
-  return used === undefined && failure === undefined ? value : protocol.rolesFor(parameters);
-}
-
-/** @throws FaultlineError `FL206` if the inputs differ each time. */
-function inputsOf(role: Role, name: string, info: ProcessInfo): readonly unknown[] {
-  const { value, failure, used } = withoutClock(() => role.inputsOf(info));
-  if (used !== undefined) throw unsteady(`The input of role "${name}"`, used.name);
-  if (failure !== undefined) throw failure.error;
-  return value;
-}
-
-/** The error for a declaration that differs each time: a check would explore only one form of it. */
-export function unsteady(what: string, source: string): FaultlineError {
-  return new FaultlineError(
-    'FL206',
-    `${what} reads ${source}, so its value is not repeatable.`,
-    'list all inputs that matter instead: role(chart, { inputs: [{ … }, { … }] }).',
-  );
 }
 
 function find<Value>(
@@ -678,98 +353,4 @@ function find<Value>(
       ? `this protocol has none.`
       : didYouMean(name, Object.keys(known), `use ${names}.`),
   );
-}
-
-/**
- * The maximum number of slots in a state: one for each process and, if every queue needs one, one for each
- * pair.
- */
-const partsMax = 1000;
-
-/** The maximum number of different partitions. */
-const partitionsMax = 100_000;
-
-/** The maximum number of combinations of inputs. */
-const startsMax = 1_000_000;
-
-/**
- * Rejects roles with too many processes before they are listed.
- *
- * @throws FaultlineError `FL109`.
- * @internal
- */
-function validateCounts(roles: RoleRecord): void {
-  const count = Object.values(roles).reduce((sum, role) => sum + (role.count ?? 1), 0);
-  if (count > partsMax) refuseCount(count, partsMax);
-}
-
-/** The parts of a model that determine its size. */
-interface Sized {
-  readonly processes: readonly {
-    readonly id: string;
-    readonly role: string;
-    readonly inputs: readonly unknown[];
-  }[];
-  readonly network: Network;
-  readonly faults: Faults;
-  readonly time: Time;
-}
-
-/**
- * Rejects a model that would run out of memory before anything is computed for it.
- *
- * @throws FaultlineError `FL109` for too many processes.
- * @internal
- */
-function validateLimits({ processes, network, faults, time }: Sized): void {
-  const count = processes.length;
-  const { partition } = faults;
-  const mayPart = partition !== undefined && partition.max !== 0;
-  const hasAllQueues =
-    network.order === 'fifo' &&
-    (mayPart || time.delayMax !== undefined || time.timeouts === 'accurate');
-  const most = Math.floor((Math.sqrt(1 + 4 * partsMax) - 1) / 2);
-  if (hasAllQueues && count > most) {
-    refuseCount(count, most, ' in a "fifo" network with partitions, delayMax or accurate timeouts');
-  }
-  if (mayPart) checkPartitions(partition, processes);
-  const starts = processes.reduce((product, { inputs }) => product * inputs.length, 1);
-  if (starts > startsMax) {
-    refuse(
-      `${count} processes whose inputs can be combined in more than ${startsMax} ways`,
-      'give fewer processes several inputs.',
-    );
-  }
-}
-
-function checkPartitions(fault: PartitionFault, processes: Sized['processes']): void {
-  const { shapes = ['halves', 'isolated'] } = fault;
-  const count = processes.filter((process) => isInScope(fault, process)).length;
-  const ways = Math.max(
-    shapes.includes('halves') ? halves(count) : 0,
-    shapes.includes('bridge') ? count * halves(count - 1) : 0,
-  );
-  if (ways <= partitionsMax) return;
-  refuse(
-    `${count} processes that a partition splits into halves in more than ${partitionsMax} ways`,
-    'let faults.partition.shapes be ["isolated"], or name fewer processes in faults.partition.processes.',
-  );
-}
-
-/** The number of ways to split processes into two groups whose sizes differ by at most one. */
-function halves(count: number): number {
-  const smaller = Math.floor(count / 2);
-  let ways = 1;
-  for (let chosen = 1; chosen <= smaller; chosen += 1) {
-    ways = (ways * (count - smaller + chosen)) / chosen;
-  }
-  return count % 2 === 0 ? ways / 2 : ways;
-}
-
-function refuseCount(count: number, most: number, where = ''): never {
-  refuse(`${count} processes${where}: at most ${most} can be checked`, `have ${most} or fewer.`);
-}
-
-function refuse(what: string, fix: string): never {
-  throw new FaultlineError('FL109', `The protocol has ${what}.`, fix);
 }

@@ -1,7 +1,8 @@
 import { setup, type AnyStateMachine } from 'xstate';
 import { boolean, choice, integer } from './parameters.ts';
 import { propertiesFor } from './property.ts';
-import { defineProtocol, monitor, type MutationsOf } from './protocol.ts';
+import { defineProtocol, type MutationsOf } from './protocol.ts';
+import { monitor } from './monitor.ts';
 import { role, type ProcessId, type Received, type Role, type Sent } from './role.ts';
 import type { ViewOf } from './view.ts';
 

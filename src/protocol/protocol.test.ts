@@ -4,7 +4,8 @@ import { checkSync } from '../check/check.ts';
 import { modelOf } from './model.ts';
 import { integer } from './parameters.ts';
 import { propertiesFor, weak } from './property.ts';
-import { defineProtocol, monitor, type Protocol } from './protocol.ts';
+import { defineProtocol, type Protocol } from './protocol.ts';
+import { monitor } from './monitor.ts';
 import { role } from './role.ts';
 import type { View } from './view.ts';
 

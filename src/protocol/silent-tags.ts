@@ -2,7 +2,7 @@ import { FaultlineError, requireKeys, requireKind } from '../base/errors.ts';
 import type { FaultKind } from './faults.ts';
 import { didYouMean } from './nearest.ts';
 import { mostOf, type FaultModel } from './premises.ts';
-import { tagsUnder } from './protocol.ts';
+import { tagsUnder } from './monitor.ts';
 import type { Role, RoleRecord } from './role.ts';
 
 /**

@@ -11,7 +11,8 @@ import {
   type ProcessLook,
   type SharedResource,
 } from './looks.ts';
-import { chartsEver, type Model } from './model.ts';
+import { chartsEver } from './model-variants.ts';
+import type { Model } from './model.ts';
 import { isRecord } from './records.ts';
 import type { ProcessId } from './role.ts';
 import { shape, type Shape } from './shape.ts';

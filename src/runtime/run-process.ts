@@ -1,11 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { FaultlineError } from '../base/errors.ts';
-import {
-  modelOf,
-  type Model,
-  type ModelChoices,
-  type ProcessDeclaration,
-} from '../protocol/model.ts';
+import { modelOf, type Model, type ModelChoices } from '../protocol/model.ts';
+import type { ProcessDeclaration } from '../protocol/process-declarations.ts';
 import { withChangedRoles, withoutConnections } from '../protocol/server-crashes.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import { durablePart, nonceType, type ProcessId } from '../protocol/role.ts';

@@ -19,7 +19,8 @@ import {
   limitOf,
   repairOf,
 } from '../protocol/faults.ts';
-import type { Model, ProcessDeclaration } from '../protocol/model.ts';
+import type { Model } from '../protocol/model.ts';
+import type { ProcessDeclaration } from '../protocol/process-declarations.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import type { Property } from '../protocol/property.ts';
 import { guardText } from '../engine/statechart/chart-outline.ts';

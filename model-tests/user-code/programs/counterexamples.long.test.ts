@@ -6,7 +6,8 @@ import { readableData } from '../../../src/testing/programs/messages.ts';
 import { modelForRuns } from '../../../src/protocol/model.ts';
 import { observer } from '../../../src/protocol/observer.ts';
 import { program } from '../../../src/protocol/program.ts';
-import { defineProtocol, monitor, type Protocol } from '../../../src/protocol/protocol.ts';
+import { defineProtocol, type Protocol } from '../../../src/protocol/protocol.ts';
+import { monitor } from '../../../src/protocol/monitor.ts';
 import {
   expectNoViolation,
   type ViolationError,

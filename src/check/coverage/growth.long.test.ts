@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { checkSync } from '../check.ts';
-import { defineProtocol, monitor, type Protocol } from '../../protocol/protocol.ts';
+import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
+import { monitor } from '../../protocol/monitor.ts';
 import { valueSet } from '../../protocol/plain-data.ts';
 import { role } from '../../protocol/role.ts';
 import { growingLines, growthLines } from '../../report/text/growth-text.ts';

@@ -1,7 +1,7 @@
 import { LiveMessages } from '../../engine/system/live-messages.ts';
 import { ObsoleteMessages } from '../../engine/system/obsolete-messages.ts';
 import { ProcessMoves } from '../../engine/system/process-moves.ts';
-import type { Move } from '../../engine/system/slot-tables.ts';
+import type { Move } from '../../engine/system/move-arena.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { initialStates } from '../../engine/system/steps.ts';
 import { System } from '../../engine/system/system.ts';

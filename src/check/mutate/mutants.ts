@@ -3,7 +3,8 @@ import { nodesOf } from '../../engine/statechart/chart.ts';
 import { effectText, guardText } from '../../engine/statechart/chart-outline.ts';
 import { codeText } from '../../engine/functions/code-text.ts';
 import { changedChart, type ChartPatch } from '../../protocol/chart-change.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { isRecord } from '../../protocol/records.ts';
 import { expressionsOf } from '../../protocol/send.ts';
 

@@ -4,7 +4,7 @@ import type { EventData } from '../system/action.ts';
 import { contextsIn } from './found-values.ts';
 import type { ProcessTable } from '../system/process-table.ts';
 import type { StateSlots } from '../system/state-slots.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { closestName } from '../../protocol/nearest.ts';
 import { isObject } from '../../protocol/records.ts';
 import { confirmAbsent, keyKindsIn, keysBeside } from './absent-keys.ts';

@@ -1,5 +1,7 @@
 import { FaultlineError } from '../../base/errors.ts';
-import { neighborsOf, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
+import { neighborsOf } from '../../protocol/model-variants.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { didYouMean, nearest } from '../../protocol/nearest.ts';
 import { withClocksReplaced } from '../../protocol/without-clock.ts';
 import { mixBits } from '../../base/random.ts';

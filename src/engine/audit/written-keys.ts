@@ -7,7 +7,8 @@
  * search hasn't seen.
  */
 import { memoize } from '../../base/maps.ts';
-import { chartsEver, modelsEver, type Model } from '../../protocol/model.ts';
+import { chartsEver, modelsEver } from '../../protocol/model-variants.ts';
+import type { Model } from '../../protocol/model.ts';
 import { monitorRules } from '../../protocol/observer.ts';
 import { isObject, isPlainObject } from '../../protocol/records.ts';
 import { expressionsOf } from '../../protocol/send.ts';

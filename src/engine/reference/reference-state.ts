@@ -1,6 +1,7 @@
 /** The states of the reference interpreter. They are plain objects and share no tables with the fast search, so that the reference interpreter can verify its results independently. */
 import { separates, type Partition } from '../../protocol/faults.ts';
-import type { Model, MonitorDeclaration, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model, MonitorDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { EventData } from '../system/action.ts';

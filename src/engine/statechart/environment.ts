@@ -11,7 +11,7 @@ import type { ActorTree, RestingActor } from './local-state.ts';
 import { assumeIn } from './plain-actions.ts';
 import type { Undeclared } from './undeclared.ts';
 import { actorEvents, isMachine, isNamed, placesIn } from '../xstate.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { strictPolicy, type ProcessPolicy } from '../../protocol/policy.ts';
 
 /** The possible actions of a process's environment, as its role declares them. */

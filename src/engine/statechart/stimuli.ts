@@ -1,7 +1,7 @@
 import type { EventObject } from 'xstate';
 import { memoize } from '../../base/maps.ts';
 import { FaultlineError } from '../../base/errors.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
 import {

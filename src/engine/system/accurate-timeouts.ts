@@ -10,7 +10,8 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import { isClosingItem } from './connections.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import { isAbandoned } from './sessions.ts';
-import { disabled, onlyLocal, type Effect, type EffectParts } from './slot-tables.ts';
+import { disabled } from './slot-tables.ts';
+import { onlyLocal, type Effect, type EffectParts } from './move-arena.ts';
 import type { StateSlots } from './state-slots.ts';
 
 /**

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { memoize } from '../../base/maps.ts';
-import type { MonitorDeclaration, ProcessDeclaration } from '../../protocol/model.ts';
+import type { MonitorDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
 import { retiming, splitTimes, type Retime } from '../../protocol/stored-times.ts';
 import { withData } from '../statechart/actor-step.ts';

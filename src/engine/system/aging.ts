@@ -6,7 +6,7 @@ import { sameSlots, slotsAt, type Successors } from '../explore/transition-syste
 import type { LocalState } from '../statechart/local-state.ts';
 import { AgeProbes, dataOfState, retimedState } from './age-probes.ts';
 import { cappedTimes, withSums } from './time/ages.ts';
-import { Interner } from './slot-tables.ts';
+import { Interner } from './interner.ts';
 import type { StateSlots } from './state-slots.ts';
 
 /** The shift of clocks and timestamps that turns a state into its normal form. */

@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../base/errors.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { tiesOf, type Tie } from '../../protocol/ties.ts';
 import type { EventData } from './action.ts';
 

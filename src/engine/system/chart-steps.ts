@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../base/errors.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { emptyDisk, restartInput } from '../../protocol/role.ts';
 import type { Vocabulary } from '../statechart/chart.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';

@@ -13,7 +13,8 @@ import {
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import { needsMarks } from './sessions.ts';
-import { disabled, type Effect, type Move } from './slot-tables.ts';
+import { disabled } from './slot-tables.ts';
+import type { Effect, Move } from './move-arena.ts';
 import type { ChannelSlot, StateSlots } from './state-slots.ts';
 
 /**

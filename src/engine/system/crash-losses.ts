@@ -10,7 +10,8 @@ import {
 } from '../../protocol/server-crashes.ts';
 import { isClosingItem } from './connections.ts';
 import type { ProcessSteps } from './process-steps.ts';
-import { disabled, onlyLocal, type Effect, type Move } from './slot-tables.ts';
+import { disabled } from './slot-tables.ts';
+import { onlyLocal, type Effect, type Move } from './move-arena.ts';
 import type { ChannelSlot, StateSlots } from './state-slots.ts';
 
 /**

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecisionTree, type Examine } from './decision-tree.ts';
-import { Layout } from './slot-tables.ts';
+import { Layout } from './layout.ts';
 
 /** Sums the slot values modulo 5, and stops asking at the first remainder of 3. */
 const sumIsSmall: Examine = ([before, after], ask) => {

@@ -2,7 +2,7 @@ import type { Questions, SlotReading, ValueParts } from '../explore/test-table.t
 import { absent, PairMap } from '../explore/pair-map.ts';
 import { parseFunction } from '../functions/function-source.ts';
 import type { Showing } from './forms/property-values.ts';
-import type { Layout } from './slot-tables.ts';
+import type { Layout } from './layout.ts';
 
 const isTrue = -1;
 const isFalse = -2;

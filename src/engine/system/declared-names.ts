@@ -1,6 +1,8 @@
 import { FaultlineError, type ErrorCode } from '../../base/errors.ts';
 import { memoize } from '../../base/maps.ts';
-import { chartsEver, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
+import { chartsEver } from '../../protocol/model-variants.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { matchesType } from '../statechart/chart.ts';
 import { stringIn, hasCode } from '../functions/function-source.ts';

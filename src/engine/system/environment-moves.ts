@@ -12,14 +12,8 @@ import { isClosingItem, overtakingMoves, reopeningEffects } from './connections.
 import { crashLossMoves } from './crash-losses.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
-import {
-  disabled,
-  onlyLocal,
-  type Effect,
-  type EffectParts,
-  type Move,
-  type Operator,
-} from './slot-tables.ts';
+import { disabled, type Operator } from './slot-tables.ts';
+import { onlyLocal, type Effect, type EffectParts, type Move } from './move-arena.ts';
 import type { ChannelSlot, Pair, StateSlots } from './state-slots.ts';
 
 type FindMoves = (stateSlots: StateSlots, actions: ActionTable, value: number) => readonly Move[];

@@ -1,4 +1,4 @@
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { timersCalled } from '../statechart/names.ts';
 import { isTimerCalled } from './action.ts';

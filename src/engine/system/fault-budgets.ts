@@ -10,7 +10,8 @@ import {
 } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { FaultCounts } from '../../protocol/view.ts';
-import { disabled, Interner } from './slot-tables.ts';
+import { disabled } from './slot-tables.ts';
+import { Interner } from './interner.ts';
 import {
   listBudgets,
   noteExceeded,

@@ -14,7 +14,7 @@ import { passedStates } from '../statechart/passed-states.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import type { EventData } from './action.ts';
 import { Forms, Merging, type Form, type Trial } from './forms/merging.ts';
-import { Interner } from './slot-tables.ts';
+import { Interner } from './interner.ts';
 import { requireNoIdentity } from './forms/observed-objects.ts';
 import { StepTable } from './step-table.ts';
 

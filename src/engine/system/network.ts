@@ -13,7 +13,7 @@ import type { Trigger } from '../statechart/trigger.ts';
 import type { EventData } from './action.ts';
 import { Forms, Merging, type Form } from './forms/merging.ts';
 import { absent, PairMap } from '../explore/pair-map.ts';
-import { Interner } from './slot-tables.ts';
+import { Interner } from './interner.ts';
 
 /** A message, with its sender and receiver as process indices. */
 export interface Message extends Form {

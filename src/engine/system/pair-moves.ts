@@ -1,7 +1,7 @@
 import { InboxMoves } from './environment-moves.ts';
 import { ProcessMoves } from './process-moves.ts';
 import type { ProcessSteps } from './process-steps.ts';
-import type { Effect, Move } from './slot-tables.ts';
+import type { Effect, Move } from './move-arena.ts';
 import type { Pair, StateSlots } from './state-slots.ts';
 
 /**

@@ -7,7 +7,7 @@ import { accurateTimeout, awaitedBy } from './accurate-timeouts.ts';
 import { amnesia, restart } from './chart-steps.ts';
 import { closingEffects, markingEffects } from './connections.ts';
 import { resendingEffects } from './crash-losses.ts';
-import type { Effect, Move } from './slot-tables.ts';
+import type { Effect, Move } from './move-arena.ts';
 import type { ProcessStep, ProcessSteps } from './process-steps.ts';
 import type { Pair } from './state-slots.ts';
 

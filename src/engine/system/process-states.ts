@@ -4,7 +4,7 @@ import type { LocalStep } from '../statechart/local-step.ts';
 import type { ChartPlaces, ChartStates } from './chart-states.ts';
 import { clockText, freeClock, type Clock } from './time/clock.ts';
 import { noSilence, silenceText, type Silence } from './failures.ts';
-import { Interner } from './slot-tables.ts';
+import { Interner } from './interner.ts';
 
 /** The state of a process apart from its chart. */
 export interface ProcessCondition {

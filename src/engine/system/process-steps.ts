@@ -10,7 +10,7 @@ import {
   type FaultKind,
   type FaultKindOn,
 } from '../../protocol/faults.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { durablePart, emptyDisk } from '../../protocol/role.ts';
 import { hears } from '../statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
@@ -25,7 +25,7 @@ import { withLostReplies } from './connections.ts';
 import type { ProcessState } from './process-states.ts';
 import type { NumberedStep, ProcessTable } from './process-table.ts';
 import { commitsFirst, cutsSteps, storesTimers, writesTimer } from './server-restarts.ts';
-import type { Effect, Move } from './slot-tables.ts';
+import type { Effect, Move } from './move-arena.ts';
 import type { StateSlots } from './state-slots.ts';
 
 /** A step of a process, with everything needed to turn it into a move. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { untimed, type Time } from '../../protocol/faults.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { stepperOf } from '../statechart/chart-stepper.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { amnesia, restart } from './chart-steps.ts';

@@ -4,7 +4,7 @@
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { durablePart, emptyDisk } from '../../protocol/role.ts';
 import { ignoresKeyOrder } from '../functions/key-order.ts';
 import { hasActors, vocabularyOf, type Vocabulary } from '../statechart/chart.ts';

@@ -1,6 +1,7 @@
 import { strongComponents, type Edges } from '../explore/liveness/strong-components.ts';
 import { finish } from '../explore/pausable.ts';
-import { effectCount, moveLength, runLength, type Arena, type SlotTables } from './slot-tables.ts';
+import { effectCount, moveLength, runLength, type Arena } from './move-arena.ts';
+import type { SlotTables } from './slot-tables.ts';
 import type { Recurrence } from '../explore/transition-system.ts';
 
 /** The moves of a slot value. */

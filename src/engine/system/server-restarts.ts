@@ -1,5 +1,6 @@
 /** What a crash does to the writes and the timers of a ready-made server: see ADR 39. */
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { TimerChanges } from './time/clock.ts';
 

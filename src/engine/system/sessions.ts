@@ -5,7 +5,8 @@
  */
 import { memoize } from '../../base/maps.ts';
 import { isMarkedBy } from '../../protocol/late-requests.ts';
-import { hasEarlierRules, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
+import { hasEarlierRules, type ProcessDeclaration } from '../../protocol/process-declarations.ts';
+import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { TypedEvent } from '../../protocol/server-crashes.ts';
 import { connectionClosed, noticesRestarts } from '../../protocol/server.ts';

@@ -1,5 +1,5 @@
 import { ValueTable } from '../../protocol/values/value-table.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { ignoresEntryOrder } from '../statechart/entry-order.ts';
 import { frozenState, type LocalState } from '../statechart/local-state.ts';
 import { stepperOf, type Stepper, type TakeStep } from '../statechart/chart-stepper.ts';

@@ -1,6 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Arena, disabled, Interner, Layout, SlotTables, unknown } from './slot-tables.ts';
+import { Arena } from './move-arena.ts';
+import { disabled, SlotTables, unknown } from './slot-tables.ts';
+import { Interner } from './interner.ts';
+import { Layout } from './layout.ts';
 
 /** Reads a result as the search does, without calling the operator. */
 function read(tables: SlotTables, operator: number, value: number): number {

@@ -10,12 +10,9 @@ import {
   type SourceBudget,
 } from '../../protocol/budgets.ts';
 import { namesOfTimer, timerNamesIn, type Names } from '../statechart/names.ts';
-import {
-  chartsEver,
-  modelsEver,
-  type Model,
-  type ProcessDeclaration,
-} from '../../protocol/model.ts';
+import { chartsEver, modelsEver } from '../../protocol/model-variants.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { isTimerCalled, type Action } from './action.ts';
 import { matchesType } from '../statechart/chart.ts';

@@ -38,15 +38,8 @@ import type { Seen } from './questions.ts';
 import { PropertyValues } from './forms/property-values.ts';
 import type { DataQuestion } from './questions.ts';
 import { sharedStepper, sharedValues } from './shared-steps.ts';
-import {
-  disabled,
-  onlyLocal,
-  SlotTables,
-  unknown,
-  type Effect,
-  type EffectParts,
-  type Operator,
-} from './slot-tables.ts';
+import { disabled, SlotTables, unknown, type Operator } from './slot-tables.ts';
+import { onlyLocal, type Effect, type EffectParts } from './move-arena.ts';
 import { StimulusTable } from './stimulus-table.ts';
 import { budgetsSpentBy } from './sources.ts';
 import { FaultBudgets, type FaultUse } from './fault-budgets.ts';

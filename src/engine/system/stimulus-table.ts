@@ -3,7 +3,8 @@
  * `stimuli` function is pure.
  */
 import { FaultlineError } from '../../base/errors.ts';
-import type { Model, ProcessDeclaration, StimulusSample } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration, StimulusSample } from '../../protocol/process-declarations.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
 import type { NamedStimulus } from '../../protocol/stimulus-objects.ts';

@@ -34,16 +34,9 @@ import type { Inference } from './live-messages.ts';
 import type { Merging } from './forms/merging.ts';
 import { PairMoves } from './pair-moves.ts';
 import { ProcessSteps, type FirstStep } from './process-steps.ts';
-import {
-  Arena,
-  disabled,
-  effectCount,
-  moveLength,
-  runLength,
-  unknown,
-  type Layout,
-  type Move,
-} from './slot-tables.ts';
+import { Arena, effectCount, moveLength, runLength, type Move } from './move-arena.ts';
+import { disabled, unknown } from './slot-tables.ts';
+import type { Layout } from './layout.ts';
 import { recurrenceIn, type KnownRun } from './recurrence.ts';
 import { StateSlots, type ChannelSlot } from './state-slots.ts';
 

@@ -5,7 +5,7 @@ import { TestTable } from '../explore/test-table.ts';
 import { Successors } from '../explore/transition-system.ts';
 import { Random } from '../../base/random.ts';
 import { DecisionTree, type Examine } from './decision-tree.ts';
-import { Layout } from './slot-tables.ts';
+import { Layout } from './layout.ts';
 
 /**
  * Stores the results of a predicate for random steps, and compares what the kernel finds with the predicate.

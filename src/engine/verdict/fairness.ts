@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { FairnessJudge, type FairClasses } from '../explore/liveness/fairness.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import {

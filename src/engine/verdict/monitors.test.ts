@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createMachine, emit, raise, type AnyStateMachine } from 'xstate';
-import { defineProtocol, monitor } from '../../protocol/protocol.ts';
+import { defineProtocol } from '../../protocol/protocol.ts';
+import { monitor } from '../../protocol/monitor.ts';
 import { role } from '../../protocol/role.ts';
 import { checkSync } from '../../check/check.ts';
 

@@ -18,7 +18,7 @@ import type { LassoQuestion } from '../explore/liveness/product.ts';
 import { grown, type TransitionGraph } from '../explore/liveness/stored-graph.ts';
 import { besides, type Bytes, type Pausable } from '../explore/pausable.ts';
 import { Successors } from '../explore/transition-system.ts';
-import { Interner } from '../system/slot-tables.ts';
+import { Interner } from '../system/interner.ts';
 import { stepsFrom } from '../system/steps.ts';
 import type { System } from '../system/system.ts';
 import type { ActionClasses } from './fairness.ts';

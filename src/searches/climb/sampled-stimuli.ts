@@ -3,7 +3,8 @@
  * an edit of each of 300 rows, a single step of a run would cost 300 local steps. Every run with fewer stimuli is still
  * a run of the model.
  */
-import { hasClocks, type Model, type StimulusSample } from '../../protocol/model.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
+import type { StimulusSample } from '../../protocol/process-declarations.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { NamedStimulus } from '../../protocol/stimulus-objects.ts';

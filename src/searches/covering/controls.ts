@@ -5,7 +5,7 @@ import {
   InboxMoves,
 } from '../../engine/system/environment-moves.ts';
 import { PairMoves } from '../../engine/system/pair-moves.ts';
-import type { Effect, Move } from '../../engine/system/slot-tables.ts';
+import type { Effect, Move } from '../../engine/system/move-arena.ts';
 import type { System } from '../../engine/system/system.ts';
 import { noMessage, type BagChange } from './bag.ts';
 

@@ -6,7 +6,8 @@ import {
   InboxMoves,
 } from '../../engine/system/environment-moves.ts';
 import { PairMoves } from '../../engine/system/pair-moves.ts';
-import type { Effect, Move, Operator } from '../../engine/system/slot-tables.ts';
+import type { Effect, Move } from '../../engine/system/move-arena.ts';
+import type { Operator } from '../../engine/system/slot-tables.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import type { System } from '../../engine/system/system.ts';
 import { VariableOperator, type OperatorCosts, type SymbolicMove } from './move.ts';

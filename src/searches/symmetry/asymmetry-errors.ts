@@ -1,5 +1,5 @@
 import { FaultlineError } from '../../base/errors.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import { isObject } from '../../protocol/records.ts';
 import type { Asymmetry } from '../../protocol/server.ts';

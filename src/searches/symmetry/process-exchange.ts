@@ -4,7 +4,7 @@ import { absent, PairMap } from '../../engine/explore/pair-map.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
 import { renamed, type ProcessPermutation } from './permutation.ts';
 import { SlotLists } from './slot-lists.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { emptyDisk } from '../../protocol/role.ts';
 import { withData } from '../../engine/statechart/actor-step.ts';
 import type { DeclaredEnvironment } from '../../engine/statechart/environment.ts';

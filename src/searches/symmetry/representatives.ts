@@ -15,7 +15,7 @@ import {
   type Missing,
 } from '../../engine/explore/transition-system.ts';
 import type { CanonicalForm, FoundPath } from '../../engine/verdict/search-result.ts';
-import type { Layout } from '../../engine/system/slot-tables.ts';
+import type { Layout } from '../../engine/system/layout.ts';
 import type { System } from '../../engine/system/system.ts';
 import { CanonicalOrder } from './canonical-order.ts';
 import { ImageSearch } from './image-search.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, emit, enqueueActions, setup } from 'xstate';
-import { defineProtocol, monitor, type Protocol } from '../../protocol/protocol.ts';
+import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
+import { monitor } from '../../protocol/monitor.ts';
 import { role, type Received, type Sent } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
 import { broadcast, reply, send } from '../../protocol/send.ts';

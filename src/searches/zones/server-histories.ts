@@ -1,5 +1,6 @@
 import type { Context } from '../../engine/reference/reference-state.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { Instrumenter } from './code/instrumenter.ts';
 import type { Fields } from './counter-fields.ts';
 

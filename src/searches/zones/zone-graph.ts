@@ -13,7 +13,8 @@ import type {
 import { Reference } from '../../engine/reference/reference.ts';
 import { roleOf, type Action } from '../../engine/system/action.ts';
 import { canFail } from '../../protocol/faults.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { noticesRestarts } from '../../protocol/server.ts';
 import { needsMarks } from '../../engine/system/sessions.ts';
 import { Cases, Unsupported, type Case, type AnsweredTest, type ZoneVariable } from './cases.ts';

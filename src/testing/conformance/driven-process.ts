@@ -1,6 +1,6 @@
 import { LiveChart } from '../../engine/reference/live-chart.ts';
 import { WritableCopies } from '../../engine/statechart/repeated-step.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import { isPlainObject } from '../../protocol/records.ts';
 import type { ProcessId } from '../../protocol/role.ts';

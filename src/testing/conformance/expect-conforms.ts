@@ -1,5 +1,6 @@
 import { requireKeys, type Keys } from '../../base/errors.ts';
-import { choiceKeys, modelOf, type Model, type ProcessDeclaration } from '../../protocol/model.ts';
+import { choiceKeys, modelOf, type Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';

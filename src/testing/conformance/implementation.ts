@@ -6,7 +6,7 @@ import { canonical } from '../../protocol/plain-data.ts';
 import type { ContextOf, ProcessId, ReceivedEvent, StartInput } from '../../protocol/role.ts';
 import { LiveChart, type Inspector } from '../../engine/reference/live-chart.ts';
 import { liveEvent } from '../../engine/statechart/stimuli.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { isTimerCalled, type EventData } from '../../engine/system/action.ts';
 import { isObject } from '../../protocol/records.ts';
 import type { Chart as AnyChart, ExpectedStep } from './local-steps.ts';

@@ -1,7 +1,8 @@
 import { Successors } from '../../engine/explore/transition-system.ts';
 import { unreachable } from '../../base/errors.ts';
 import { isMessageFault } from '../../protocol/faults.ts';
-import type { Model, ModelChoices, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model, ModelChoices } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { restartInput } from '../../protocol/role.ts';
 import type { ChartState } from '../../engine/reference/live-chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';

@@ -1,6 +1,6 @@
 /** Chooses the actions of the local walks of a conformance test. */
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { drawFraction, hashText } from '../../base/random.ts';
 import { pickByWeight, weighKind, type WeightRange } from '../../searches/walks/weights.ts';
 import { findRestarts } from './lone-chart.ts';

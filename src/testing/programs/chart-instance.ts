@@ -26,7 +26,8 @@ import { markOf } from '../../protocol/late-requests.ts';
 import { mixBits } from '../../base/random.ts';
 import { memoize } from '../../base/maps.ts';
 import { startTime } from '../../protocol/clock-time.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
 import { durablePart, emptyDisk, restartInput, type ProcessId } from '../../protocol/role.ts';
 import type {

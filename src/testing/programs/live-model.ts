@@ -1,7 +1,8 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { stepperOf, type Stepper } from '../../engine/statechart/chart-stepper.ts';
 import { partitionsOf, type Partition } from '../../protocol/faults.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { monitorRules } from '../../protocol/observer.ts';
 import type { Invariant } from '../../protocol/property.ts';
 import type { ProcessId } from '../../protocol/role.ts';

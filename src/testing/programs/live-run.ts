@@ -5,7 +5,7 @@ import { listOrders } from '../../engine/system/any-order.ts';
 import { tiesField, tiesOf } from '../../protocol/ties.ts';
 import { cutsSteps } from '../../engine/system/server-restarts.ts';
 import type { FaultKind } from '../../protocol/faults.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { combinedHash, drawFraction, hashText, mixBits } from '../../base/random.ts';
 import { ChartInstance, type ChartSetup } from './chart-instance.ts';

@@ -2,7 +2,7 @@ import { FaultlineError, requireKeys, type ErrorCode, type Keys } from '../../ba
 import type { EventData } from '../../engine/system/action.ts';
 import { ownFolder } from '../../base/package-files.ts';
 import { startTime } from '../../protocol/clock-time.ts';
-import type { ProcessDeclaration } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { ProgramHandlers, ProgramHost } from '../../protocol/program.ts';
 import { isObject, isPlainObject } from '../../protocol/records.ts';
 import { Random } from '../../base/random.ts';

@@ -1,6 +1,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import type { Walked } from '../../engine/explore/transition-system.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { ParameterValues } from '../../protocol/parameters.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { LocalState } from '../../engine/statechart/local-state.ts';

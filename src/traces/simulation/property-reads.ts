@@ -1,5 +1,6 @@
 import { isSameData, jsonData } from '../../protocol/plain-data.ts';
-import type { Model, ProcessDeclaration } from '../../protocol/model.ts';
+import type { Model } from '../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';

@@ -1,4 +1,5 @@
-import { hasClocks, type ProcessDeclaration } from '../../../protocol/model.ts';
+import { hasClocks } from '../../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../../protocol/process-declarations.ts';
 import { durablePart, emptyDisk } from '../../../protocol/role.ts';
 import { requireJson } from '../../../protocol/plain-data.ts';
 import type { ProcessStates } from '../process-states.ts';

@@ -4,7 +4,8 @@
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { isRealDate, latestTimeIn } from '../../../protocol/clock-time.ts';
-import { hasClocks, type Model, type ProcessDeclaration } from '../../../protocol/model.ts';
+import { hasClocks, type Model } from '../../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../../protocol/process-declarations.ts';
 import { tickOfDelays, type Vocabulary } from '../../statechart/chart.ts';
 import type { Timer } from '../../statechart/local-state.ts';
 import type { LocalStep } from '../../statechart/local-step.ts';

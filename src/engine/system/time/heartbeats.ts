@@ -8,7 +8,11 @@
  * be late.
  */
 import { canFail, limitOf } from '../../../protocol/faults.ts';
-import { hasEarlierRules, type Model, type ProcessDeclaration } from '../../../protocol/model.ts';
+import {
+  hasEarlierRules,
+  type ProcessDeclaration,
+} from '../../../protocol/process-declarations.ts';
+import type { Model } from '../../../protocol/model.ts';
 import type { TimerChanges } from './clock.ts';
 
 /** What the heartbeats of a session guarantee. All durations are in ticks. */

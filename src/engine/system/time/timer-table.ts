@@ -1,4 +1,4 @@
-import type { ProcessDeclaration } from '../../../protocol/model.ts';
+import type { ProcessDeclaration } from '../../../protocol/process-declarations.ts';
 import type { ProcessId } from '../../../protocol/role.ts';
 import type { Vocabulary } from '../../statechart/chart.ts';
 import type { ProcessCondition, ProcessState } from '../process-states.ts';

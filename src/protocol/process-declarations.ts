@@ -1,0 +1,233 @@
+/** Turns the roles of a protocol into the processes of a model, with their charts, inputs and stimuli. */
+import type { NamedStimulus } from './stimulus-objects.ts';
+import type { AnyStateMachine } from 'xstate';
+import { FaultlineError } from '../base/errors.ts';
+import { isInScope, limitOf, type Faults } from './faults.ts';
+import type { RoleLogRules } from './log-rules.ts';
+import type { ParameterValues } from './parameters.ts';
+import type { Program } from './program.ts';
+import type { Mutation, Protocol } from './protocol.ts';
+import {
+  processIds,
+  type ActorAnswers,
+  type AwaitedBy,
+  type ChooseStimuli,
+  type IsObsolete,
+  type ProcessId,
+  type ProcessInfo,
+  type Role,
+  type RoleRecord,
+} from './role.ts';
+import { withoutClock } from './without-clock.ts';
+import { withoutLateReplies } from './late-requests.ts';
+import { withEndingConnections } from './server-crashes.ts';
+import { noticesRestarts, type ServerTraits } from './server.ts';
+import { strictPolicy, type ProcessPolicy } from './policy.ts';
+import { frozenCopy } from './values/copies.ts';
+import { isObject } from './records.ts';
+import { declaredNames } from './stimulus-objects.ts';
+
+/** Chooses among the stimuli of one local state. It gives the same answer each time. @hidden */
+export type StimulusSample = (all: readonly NamedStimulus[]) => readonly NamedStimulus[];
+
+/** One process of a model: its chart and its inputs. */
+export interface ProcessDeclaration {
+  readonly id: ProcessId;
+  readonly role: string;
+  /** Counts from 0 within the role. */
+  readonly index: number;
+  readonly chart: AnyStateMachine;
+  /** The possible inputs. Each one adds initial states. */
+  readonly inputs: readonly unknown[];
+  /**
+   * The role's fixed stimuli. Empty if they depend on the local state. `stimuliIn` gives those of a state in both
+   * cases.
+   */
+  readonly stimuli: readonly { readonly type: string }[];
+  /** The role's function `stimuli`, if it reads the local state of this process. */
+  readonly chooseStimuli?: ChooseStimuli | undefined;
+  /** Present if a system is to try only a sample of the stimuli. It is called once for each local state. @internal */
+  readonly sampleStimuli?: (() => StimulusSample) | undefined;
+  /** The declared answers of the actors that the chart invokes, by name. */
+  readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
+  readonly durable: readonly string[];
+  /** The processes that each timer waits for, by timer name. */
+  readonly awaits: Readonly<Record<string, AwaitedBy>>;
+  /** Whether the timers in `awaits` treat a paused process as down. */
+  readonly suspectsPaused?: boolean;
+  /** The time between two heartbeats of a client, if the role declares it. */
+  readonly heartbeatMs?: number;
+  /** For timers in `awaits`, the tags of a process that won't answer. */
+  readonly givesUpOn?: Role['givesUpOn'];
+  /** The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are none. */
+  readonly failures?: readonly string[];
+  /** For each type of message that it sends, the field whose items arrive in any order. */
+  readonly anyOrder?: NonNullable<Role['anyOrder']>;
+  /** The fields of its messages that an implementation needn't send. */
+  readonly ghostFields?: readonly string[];
+  readonly obsolete?: IsObsolete | undefined;
+  /** Present only while a log is followed. */
+  readonly logRules?: RoleLogRules;
+  /** Present if the process is a ready-made server. */
+  readonly server?: ServerTraits;
+  /** See the field of `Role`. @internal */
+  readonly revivesSessions?: boolean;
+  /** See the field of `Role`. @internal */
+  readonly rules?: Role['rules'];
+  /** Present if the process runs ordinary code. Its chart is then empty. */
+  readonly program?: Program;
+  /** What happens when the chart leaves the model. The processes of a role share it. @internal */
+  readonly policy: ProcessPolicy;
+}
+
+/** The role as these faults need it: a server gets the rules for restarts and crashes only if they can happen. */
+export function roleUnder({ crash }: Faults, name: string, role: Role): Role {
+  const { server } = role;
+  if (server === undefined) return role;
+  const mayRestart = crash?.restart === true;
+  const mayCrash =
+    limitOf(crash) > 0 && idsOf(name, role).some((id) => isInScope(crash!, { id, role: name }));
+  const isCurrent = !hasEarlierRules(role);
+  let changed = role;
+  if (isCurrent) changed = { ...role, ...server.withLag?.(role) };
+  if (mayCrash && mayRestart && isCurrent)
+    changed = { ...changed, ...server.withCrashes?.(changed as never) };
+  const closes = mayRestart && noticesRestarts(server);
+  if (closes) changed = { ...changed, ...server.withRestarts!(changed) };
+  const connection = mayCrash && server.isOrdered ? server.connection : undefined;
+  const lateRequests = closes && isCurrent ? server.lateRequests : undefined;
+  changed = { ...changed, server: { ...changed.server!, connection, lateRequests } };
+  if (connection) changed = withEndingConnections(changed, connection);
+  return lateRequests ? withoutLateReplies(changed, lateRequests) : changed;
+}
+
+/** Whether a role follows older rules for connections and heartbeats, as in an older trace, `faultline run` and its logs. @internal */
+export function hasEarlierRules(
+  role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
+): boolean {
+  const { rules, revivesSessions } = role;
+  return (rules !== undefined && rules !== 'beforeLag') || revivesSessions === true;
+}
+
+function idsOf(name: string, { count }: Role): readonly ProcessId[] {
+  return count === undefined ? [name] : processIds(name, count);
+}
+
+/** Makes the processes of a role. They run the mutated chart if the mutation changes it. */
+export function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | undefined) {
+  const chart = mutation?.charts?.[name]?.(role.chart) ?? role.chart;
+  const policy = role.makePolicy?.() ?? strictPolicy();
+  // A check freezes the answers of actors, so it takes a copy. No chart can tell, because each delivery is a copy
+  // anyway.
+  const actors = frozenCopy(role.actors);
+  return idsOf(name, role).map((id, index): ProcessDeclaration => {
+    const info = { id, index };
+    const inputs = inputsOf(role, name, info);
+    const { stimuli, ...chosen } = declaredStimuli(role, name, info);
+    return {
+      id,
+      role: name,
+      index,
+      chart,
+      policy,
+      inputs,
+      stimuli:
+        policy.lent !== undefined && areEvents(stimuli)
+          ? declaredNames(stimuli, () => role.stimuliOf(info))
+          : frozenCopy(stimuli),
+      ...chosen,
+      ...(actors && { actors }),
+      durable: mutation?.durable?.[name] ?? role.durable,
+      awaits: role.awaits,
+      ...(role.suspectsPaused === true && { suspectsPaused: true }),
+      ...(role.heartbeatMs !== undefined && { heartbeatMs: role.heartbeatMs }),
+      ...(role.givesUpOn && { givesUpOn: role.givesUpOn }),
+      ...(role.failures && { failures: role.failures }),
+      ...(role.anyOrder && { anyOrder: role.anyOrder }),
+      ...(role.ghostFields && { ghostFields: role.ghostFields }),
+      ...(role.obsolete && { obsolete: role.obsolete }),
+      ...(role.server && { server: role.server }),
+      ...(role.revivesSessions && { revivesSessions: true }),
+      ...(role.rules && { rules: role.rules }),
+      ...(role.program && { program: role.program }),
+    };
+  });
+}
+
+/** Whether a role lists some events. Anything else is rejected later. */
+function areEvents(stimuli: unknown): boolean {
+  return Array.isArray(stimuli) && stimuli.length > 0 && stimuli.every(isObject);
+}
+
+/**
+ * Calls a role's function `stimuli` without a local state. If it doesn't ask for one, its list applies in every state.
+ *
+ * @throws FaultlineError `FL206` if the list depends on chance.
+ */
+function declaredStimuli(
+  { stimuliOf, chooseStimuli }: Role,
+  name: string,
+  info: ProcessInfo,
+): Pick<ProcessDeclaration, 'stimuli' | 'chooseStimuli'> {
+  if (chooseStimuli === undefined) return { stimuli: stimuliOf(info) };
+  let readCount = 0;
+  const get = (): never => {
+    readCount += 1;
+    throw new Error('There is no local state yet.');
+  };
+  const call = (local: PropertyDescriptor) => {
+    const process = { ...info };
+    for (const key of ['context', 'matches', 'hasTag']) Object.defineProperty(process, key, local);
+    const called = withoutClock(() => stimuliOf(process));
+    // An async function is refused later, and its rejection must not end the program first.
+    if (called.value instanceof Promise) called.value.catch(() => undefined);
+    return called;
+  };
+  // A function that spreads its argument into an event gets the id and the index only.
+  const { value, failure, used } = call({ get });
+  if (readCount === 0 && failure !== undefined) call({ enumerable: true, get });
+  if (readCount === 0) {
+    // The function may also read the state from a copy of its argument, and tolerate that the state is missing there.
+    const read = (_: unknown, key: PropertyKey) => (key === 'toJSON' ? undefined : get());
+    call({ enumerable: true, value: new Proxy(get, { get: read, has: get, ownKeys: get }) });
+  }
+  if (readCount > 0) return { stimuli: [], chooseStimuli };
+  if (used?.name.startsWith('Math.random') === true) {
+    throw new FaultlineError(
+      'FL206',
+      `The function "stimuli" of role "${name}" reads ${used.name}, so its result is not repeatable.`,
+      'return all events that are possible: a check tries each of them.',
+    );
+  }
+  return { stimuli: used === undefined && failure === undefined ? value : stimuliOf(info) };
+}
+
+/**
+ * Calls the protocol's function `roles`.
+ *
+ * @throws FaultlineError `FL206` if the roles depend on chance. A time, as in a context that notes its start, is
+ *   allowed.
+ */
+export function rolesForModel(protocol: Protocol, parameters: ParameterValues): RoleRecord {
+  const { value, failure, used } = withoutClock(() => protocol.rolesFor(parameters));
+  if (used?.name.startsWith('Math.random') === true)
+    throw unsteady('The function "roles"', used.name);
+  return used === undefined && failure === undefined ? value : protocol.rolesFor(parameters);
+}
+
+/** @throws FaultlineError `FL206` if the inputs differ each time. */
+function inputsOf(role: Role, name: string, info: ProcessInfo): readonly unknown[] {
+  const { value, failure, used } = withoutClock(() => role.inputsOf(info));
+  if (used !== undefined) throw unsteady(`The input of role "${name}"`, used.name);
+  if (failure !== undefined) throw failure.error;
+  return value;
+}
+
+/** The error for a declaration that differs each time: a check would explore only one form of it. */
+export function unsteady(what: string, source: string): FaultlineError {
+  return new FaultlineError(
+    'FL206',
+    `${what} reads ${source}, so its value is not repeatable.`,
+    'list all inputs that matter instead: role(chart, { inputs: [{ … }, { … }] }).',
+  );
+}
