@@ -65,7 +65,7 @@ export function historyViolationText(calls: readonly CallInterval[]): string | u
   if (wrong === undefined) return undefined;
   const { client, call, answer, answered, status } = wrong;
   const both = `${dataText(answer)} to ${dataText(call)}`;
-  // The list of calls has them in full.
+  // A long call and answer are only referred to by their step, because the list of calls shows them in full.
   const what = widthOf(both) <= dataWidth ? both : `in step ${answered!.step}`;
   return onOneLine(
     status === 'secondAnswer'
@@ -74,12 +74,12 @@ export function historyViolationText(calls: readonly CallInterval[]): string | u
   );
 }
 
-/** A longer call or answer loses its quotes. */
+/** A call or an answer that is wider than this many columns is printed without quotes. */
 const dataWidth = 60;
 
 function dataText(value: unknown): string {
   const isEvent = isRecord(value) && typeof value.type === 'string';
-  // As an event, it would lose `from` and `to`.
+  // `eventText` would leave out the fields `from` and `to`.
   const text =
     isEvent && !('from' in value || 'to' in value)
       ? eventText(value as EventData)

@@ -21,7 +21,7 @@ export interface Fold {
   readonly text: string;
 }
 
-/** Fewer steps are easier to read than a sentence about them. */
+/** The minimum number of steps in a fold. Fewer steps are easier to read than a sentence about them. */
 const foldedMin = 4;
 
 /**
@@ -43,7 +43,7 @@ export function foldsOf(trace: Trace, reasons: Reasons): readonly Fold[] {
   );
 }
 
-/** The rows of equal ticks in which clocks drift. */
+/** Folds the runs of identical ticks in which clocks drift. */
 function driftFolds({ steps, model, cycle }: Trace): readonly Fold[] {
   const folds: Fold[] = [];
   let first = 0;
@@ -135,7 +135,7 @@ function foldsIn(steps: readonly TakenStep[], reasons: Reasons): readonly Fold[]
   return folds;
 }
 
-/** Whether the reader needs to see a step that no later step undoes. */
+/** Whether a step may matter to the property: it changes a context, or the property read more of its process than data. */
 function mayMatter(
   { taken: { action, changes } }: TakenStep,
   { readsOnlyDataOf }: Reasons,
@@ -144,14 +144,14 @@ function mayMatter(
   return changes.some((change) => change.kind === 'process' && change.field.startsWith('context.'));
 }
 
-/** The same for steps that differ only in their times. */
+/** A key that is equal for steps that differ only in their times. */
 function stepKey({ taken: { action, changes } }: TakenStep): string {
   if (isWait(action)) return 'tick';
   const effects = changes.filter((change) => change.kind !== 'process' || change.field !== 'ticks');
   return JSON.stringify(withoutTimes([action, effects.map(withoutWords)]));
 }
 
-/** A time that a process stores is an effect. A time in a message, or the time left on a timer, is not. */
+/** A key for comparing states. It includes the times that processes store, but not times in messages or the time left on timers. */
 function stateKey({ processes, messages, monitors }: StateRecord): string {
   const inFlight = messages.map((message) => JSON.stringify(withoutTimes(message)));
   return JSON.stringify([processes.map(({ ticks, ...rest }) => rest), inFlight.sort(), monitors]);

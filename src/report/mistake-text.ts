@@ -10,7 +10,7 @@ import { briefActionSentence, stateLabel } from './step-words.ts';
 import { counted, onOneLine } from './text-layout.ts';
 import { changesInside, fittedValueText, unquoted, valueText } from './value-text.ts';
 
-/** How to word a mistake. */
+/** Options for describing a mistake, which is the first step in which a mutation departs from the correct protocol. */
 interface MistakeWording {
   /** Uses the states and data of the protocol's looks, as its pictures do. */
   readonly isPictured?: boolean | undefined;
@@ -58,10 +58,10 @@ export function correctionText(
   }
 }
 
-/** Further differences mostly follow from the first ones. */
+/** The maximum number of differences to name. Further differences mostly follow from the first ones. */
 const phrasesMax = 3;
 
-/** A longer value or message loses its middle. */
+/** A value or message that is wider than this many columns is shortened in the middle. */
 const valueWidthMax = 60;
 
 function excludedText({ action, overtaken }: Extract<Mistake, { kind: 'excluded' }>): string {
@@ -78,7 +78,7 @@ function excludedNoun(action: Action): string {
   return nouns[action.kind] ?? action.kind;
 }
 
-/** The kinds of actions whose names aren't the right nouns. */
+/** The nouns for the kinds of actions whose own names would read badly in a sentence. */
 const nouns: Partial<Record<Action['kind'], string>> = {
   deliver: 'delivery at this point',
   timeout: 'timeout at this point',
@@ -99,7 +99,7 @@ function impossibleText(action: Action): string {
   return `${subject} wouldn't take this step here`;
 }
 
-/** Timers and observations mostly follow from other differences, so they are only named if there are none. */
+/** Phrases for how a step differs from the correct step. Timers and observations are only named if nothing else differs. */
 function differencePhrases(actual: Conduct, correct: Conduct, model: Model, isPictured: boolean) {
   const isMessage = (event: EventData) => 'to' in event;
   const data = dataPhrases(actual, correct, isPictured);
@@ -144,7 +144,7 @@ function dataPhrases(actual: Conduct, correct: Conduct, isPictured: boolean): re
   const only = (lines: typeof is, others: typeof is) =>
     lines.filter((line) => !others.includes(line)).join(' and ');
   const nested = values.filter((value) => !plain.includes(value));
-  // A picture has the JSON of a list or a record only if the looks don't show a difference.
+  // Pictures show a list or a record as JSON only if the protocol's looks don't show the difference.
   if (isPictured && nested.length > 0 && only(should, is) !== '') {
     return plain.length > 0 ? phrasesOf(plain) : [phrase(only(should, is), only(is, should))];
   }
@@ -163,7 +163,7 @@ function brief(value: unknown): string {
   return fittedValueText(unquoted(valueText(value)), valueWidthMax, '...') || '""';
 }
 
-/** An event shows only the fields in which it differs from others of its type. */
+/** Phrases for the extra and the missing events of a step. Each event shows only the fields that distinguish it from others of its type. */
 function eventPhrases(verb: string, extra: readonly EventData[], missing: readonly EventData[]) {
   const all = [...extra, ...missing];
   const textOf = (event: EventData) => {
@@ -187,7 +187,7 @@ function eventPhrases(verb: string, extra: readonly EventData[], missing: readon
   return is ? [`not ${verb} ${is}`] : [];
 }
 
-/** The innermost parts of a value in which some others differ from it, with their paths. Of lists, the length comes first. */
+/** The innermost fields in which a value differs from `others`, with their paths. For lists, the length comes first. */
 function differingFields(
   value: unknown,
   others: readonly unknown[],

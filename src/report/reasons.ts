@@ -26,7 +26,7 @@ export interface Reasons {
   readonly readsOnlyDataOf: (process: string) => boolean;
   /** See {@link lookChanges}. */
   readonly lookChangesIn: (step: TakenStep) => readonly string[];
-  /** The word of a look for the state of a process after a step, if it has one. */
+  /** The name that the protocol's looks give to the state of a process after a step, if any. */
   readonly lookStateOf: (process: string, step: number) => string | undefined;
   /** The sentence of the scene of a textbook run that begins with a step. */
   readonly sceneAt: (step: number) => string | undefined;
@@ -34,7 +34,7 @@ export interface Reasons {
   readonly words: ReadonlyMap<string, string>;
 }
 
-/** A step of a program can have thousands of observations. */
+/** The maximum number of observations to show for one step. A step of a program can have thousands. */
 const observationsMax = 40;
 
 /** Prepares the explanation of a trace for questions about single steps. */
@@ -84,7 +84,7 @@ export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
   };
 }
 
-/** An empty value could be anything, and a word that changes along the trace would be wrong in some steps. */
+/** Collects the `words` that looks have for lists and records. Empty values are left out because they are ambiguous, and so are values whose word changes along the trace. */
 function wordsIn(stateLooks: readonly StateLooks[]): Reasons['words'] {
   const words = stateLooks
     .flatMap(({ processes }) => Object.values(processes))
@@ -120,7 +120,7 @@ export function lookChanges(
   return lookTexts(after, action.process).filter((text) => !known.includes(text));
 }
 
-/** Looks may show only a part of the data. They replace the fields of contexts only where sentences tell the rest. */
+/** Whether the looks can replace the fields of contexts in a report. Looks may show only part of the data, so the protocol also needs `sentences`. */
 export function isNarrated({ protocol }: Model): boolean {
   return Object.keys(protocol.sentences).length > 0;
 }
@@ -172,7 +172,7 @@ export function wordedValue(value: unknown, reasons: Reasons): unknown {
   );
 }
 
-/** The same for a text with JSON. The words from {@link wordedValue} lose their quotes. */
+/** Replaces the JSON of lists and records in a text by the `words` of looks. The words from {@link wordedValue} lose their quotes. */
 export function wordedText(text: string, { words }: Reasons): string {
   return [...words].reduce(
     (said, [usual, own]) =>

@@ -47,11 +47,11 @@ export type Detail = 'list' | 'lane' | 'note' | 'log' | 'chips' | 'caption';
 
 /** How to describe a step. */
 export interface DescribeOptions {
-  /** `list` by default. */
+  /** How much to say. `list` by default. */
   readonly detail?: Detail;
   /** How the processes look around the step. A caption has their names, their words for states, and their harms. */
   readonly names?: { readonly before: StateLooks; readonly after: StateLooks };
-  /** Unicode by default. */
+  /** The symbols to use. Unicode by default. */
   readonly glyphs?: Glyphs;
   /** The cycle of the trace. A delivery in it that changes nothing is called `ignored`: that is often why there is no progress. */
   readonly cycle?: TraceCycle | undefined;
@@ -71,7 +71,7 @@ export interface StepEffectText extends RankedText {
   readonly kind: keyof typeof ranks;
 }
 
-/** Where space is short, a new state matters most, then the reasons for the verdict. */
+/** The priority of each kind of effect where space is short. A new state matters most, then the reasons for the verdict. */
 const ranks = {
   state: 9,
   read: 8,
@@ -159,7 +159,7 @@ function withReasons(
   ];
 }
 
-/** Whether a change such as `currentTerm=2` makes a line of a look such as `term 2` needless. */
+/** Whether a change such as `currentTerm=2` makes a line of a look such as `term 2` redundant. */
 export function saysSame(change: string, line: string): boolean {
   return change
     .replace(/ ?= ?|:? \S+ (?:→|->) /, ' ')
@@ -197,12 +197,12 @@ export function briefSentence(
   return sentences.map((sentence) => `${onOneLine(withNames(sentence, after))}.`).join(' ');
 }
 
-/** The words of one {@link Detail}. What it has no words for is left out, and so is an empty text. */
+/** How one {@link Detail} describes each kind of effect. An effect is left out if it has no function here, or if its text is empty. */
 interface Wording {
   readonly label: (step: Effects) => string;
   /** Whether the texts stand at the process that takes the step. They then don't name it, and leave out other processes. */
   readonly isOnLane?: boolean;
-  /** Whether a crash goes without the new state of its process. */
+  /** Whether the description of a crash leaves out the new state of the process. */
   readonly impliesCrash?: boolean;
   /** `before` is null after a restart, and `after` is null after a crash. */
   readonly state: (process: string, before: unknown, after: unknown) => string;
@@ -272,7 +272,7 @@ function changeEffects(
   ];
 }
 
-/** Divides the words of a ready-made server for a change, such as `job.owner=a` for `rows.job.owner=a`. */
+/** Splits a ready-made server's texts for a change into those that the property read and the others. The server may shorten a path: `job.owner=a` for `rows.job.owner=a`. */
 function dividedLike(own: ReturnType<typeof readValueTexts>, texts: readonly string[]) {
   const isOther = (text: string) =>
     own.read.length === 0 || own.others.some((other) => other.endsWith(text));
@@ -354,10 +354,10 @@ function noteWording(): Wording {
   };
 }
 
-/** A longer assignment is told by the changes inside its value. */
+/** An assignment that is wider than this many columns is described by the changes inside its value. */
 const assignmentWidth = 24;
 
-/** A longer change loses the quotes of its values. Beyond twice this width, it loses its middle, too. */
+/** A change that is wider than this is printed without quotes. Beyond twice this width, it is also shortened in the middle. */
 const changeWidth = 64;
 
 function assignments({ cut }: Glyphs): Notation {
@@ -387,7 +387,7 @@ function sentTypeTexts(_: unknown, step?: TakenStep): readonly string[] {
   return types.length === 0 ? [] : [`sends ${types.join(', ')}`];
 }
 
-/** Longer values would hide short ones. */
+/** The maximum width of a value in a chip of a diagram. Longer values would crowd out short ones. */
 const chipWidth = 28;
 
 function chipWording(): Wording {
@@ -460,14 +460,14 @@ function withLooks(
   ];
 }
 
-/** "a asks b" would contradict a picture in which a has crashed or is frozen. */
+/** Says that a delivered message was sent before its sender crashed or paused. Without that, "a asks b" would contradict the picture. */
 function lateText({ taken: { action }, state }: TakenStep): string | undefined {
   const sender = state.processes.find(({ id }) => action.kind === 'deliver' && id === action.from);
   if (sender === undefined || (sender.alive && sender.paused !== true)) return undefined;
   return `The message was sent before the ${sender.alive ? 'freeze' : 'crash'}`;
 }
 
-/** The name of a state in a chart can be any identifier. It is only used as a word if it is known to fit. */
+/** Says that a process is in a state, such as "is now a leader". A state's name can be any identifier, so it is only used as an English word if it is known to fit. */
 function predicateOf(state: string, isPhrase: boolean): string {
   const fits =
     isPhrase || /^(?:[a-z]{2,}(?:ing|[^e]ed)|idle|ready|busy|free|done|open|on|off)$/.test(state);
@@ -481,7 +481,7 @@ const predicates = new Map([
   ['critical', 'enters the critical section'],
 ]);
 
-/** The last reply may be a refusal, so a new state comes with the votes that it rests on. */
+/** The votes that a look shows, to be told with a new state. The last reply alone may be a refusal, and wouldn't explain that state. */
 function votesText(look: ProcessLook): string {
   const votes = [withPrimitives(look).cells ?? []].flat().find(({ kind }) => kind === 'votes');
   const count = votes?.items.filter(({ isSettled }) => isSettled).length ?? 0;

@@ -77,7 +77,7 @@ export function stepList(
   ];
 }
 
-/** A step in a list. Where space is short, the fields of its message would crowd out who receives it. */
+/** The name of a step in a list. Where space is short, it leaves out the fields of the message, which would crowd out the receiver. */
 export function nameOf({ taken }: TakenStep, { stepRowsMax, unicode }: StepTextOptions): string {
   if (stepRowsMax === undefined) return stepName(taken, glyphsFor(unicode));
   return onOneLine(briefActionSentence(taken));
@@ -173,12 +173,12 @@ export function fairnessTexts({ fairBecause }: TraceCycle, isBrief = false): rea
 
 /** Consecutive steps that a text omits. */
 export interface Omission {
-  /** The index of the first one. */
+  /** The index of the first omitted step. */
   readonly first: number;
   readonly count: number;
 }
 
-/** Longer lists are shortened. */
+/** A list with more steps than this is shortened. */
 const shownMax = 200;
 
 /** The number of steps to keep at each end of a shortened list. */
@@ -233,7 +233,7 @@ export function traceParts(
   }
   const cycleStart = parts.findIndex(({ first }) => first === beforeCycle);
   const omissions = omissionsOf(parts.length, cycleStart < 0 ? undefined : cycleStart);
-  // Starting with the last one keeps the other indices valid.
+  // Applying the last omission first keeps the indices of the others valid.
   for (const omission of omissions.toReversed()) {
     const { first } = parts[omission.first] as TracePart;
     const next = parts[omission.first + omission.count] as TracePart;

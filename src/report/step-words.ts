@@ -39,7 +39,7 @@ interface ActionStyle<Kind extends ActionKind> {
   readonly arrow?: MessageStroke;
   /** The action as a sentence, without a capital and a period. `code` marks the name of an event or a timer. */
   sentence(action: Action & { readonly kind: Kind }, code: (identifier: string) => string): string;
-  /** The same without the names of processes, which lanes and arrows show. */
+  /** Like `sentence`, but without the names of processes, which lanes and arrows show. */
   brief(action: Action & { readonly kind: Kind }): string;
 }
 
@@ -59,7 +59,7 @@ export type Mark =
   | 'overtakes'
   | 'everywhere';
 
-/** The line and the end of an arrow, for each language to draw. */
+/** The line style and the end of a message's arrow, independent of the output format. */
 export interface MessageStroke {
   readonly line: 'solid' | 'dashed';
   readonly end: 'head' | 'cross' | 'open';
@@ -248,7 +248,7 @@ function partitionSentence(partition: Partition): string {
   return `cut off ${(first.length < second.length ? first : second).join(' and ')}`;
 }
 
-/** An action that was taken or can be, as far as its words depend on it. */
+/** The parts of a taken or enabled step that its description depends on. */
 export type WordedStep = Pick<Choice, 'action' | 'says' | 'command'>;
 
 /** The action of a step. A message of a ready-made server is replaced by its command. */
@@ -294,7 +294,7 @@ export function codedActionSentence(step: WordedStep): string {
   return briefActionSentence(step, (identifier) => `\`${identifier}\``);
 }
 
-/** A sentence with the names of the picture instead of the ids of processes, and with its words. */
+/** Replaces the ids of processes in a sentence by the names from their looks, and applies the looks' `words`. */
 export function withNames(sentence: string, looks: StateLooks): string {
   const { processes } = looks;
   return withWords(sentence, looks).replace(/[\p{L}\p{N}_]+/gu, (word) =>

@@ -245,7 +245,7 @@ export function inReadingOrder(text: string): string {
 const colorCode = String.raw`\u001b\[(?:[12]|22|3[123]|39)m`;
 const obeyedByTerminal = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/u.source;
 const colorOrObeyed = new RegExp(`${colorCode}|(?!\\n)${obeyedByTerminal}`, 'gu');
-/** GitHub runs a line of a job's output as a command if it begins with `::`, and `##[command]` wherever it is. */
+/** Matches what GitHub Actions would run as a command in a job's output: `::` at the start of a line, and `##[` anywhere. */
 const workflowCommand = /^([^\S\n]*):(?=:)|#(?=#\[)/gm;
 
 /**
@@ -302,7 +302,7 @@ export function shortened(text: string, width: number, cut: string): string {
   return head + cut + number;
 }
 
-/** Like {@link shortened}, for a text whose end means nothing without the rest. */
+/** Like {@link shortened}, but it doesn't keep a number at the end of the text. */
 export function truncated(text: string, width: number, cut: string): string {
   return widthOf(text) <= width ? text : shortened(text + cut, width, cut);
 }
@@ -325,7 +325,7 @@ export class Row {
     for (const character of text) {
       const width = widthOfCharacter(character);
       if (column >= 0) this.#set(column, character, tint);
-      // The right half of a wide character is there already.
+      // A wide character covers the next cell too, so that cell must print nothing.
       if (width === 2) this.#set(column + 1, '', tint);
       column += width;
     }
@@ -392,7 +392,7 @@ export function memoryText(bytes: number): string {
 
 /** A duration: `0.04 s`, `3.2 s`, `2 min 5 s`. */
 export function durationText(seconds: number): string {
-  // The bounds are where rounding goes up into the next unit.
+  // Each threshold is the value that would be rounded up into the next format.
   if (seconds < 0.995) return `${seconds.toFixed(2)} s`;
   if (seconds < 59.95) return `${seconds.toFixed(1)} s`;
   const whole = Math.round(seconds);
@@ -451,10 +451,10 @@ export function* jsonLines(object: object): Iterable<string> {
 
 /** A value as indented JSON. Ends with a line break. */
 export function* jsonText(value: unknown): Iterable<string> {
-  // Deep enough for the steps of the traces of a check.
+  // The depth to which JSON is written piece by piece. It reaches the steps of the traces in a check's result.
   const levelsInParts = 5;
   yield* jsonParts(value, (one, level) => {
-    // Line breaks within texts are escaped.
+    // JSON escapes line breaks in strings, so every line break here starts a line that needs the indent.
     const indent = `\n${'  '.repeat(level)}`;
     return level < levelsInParts ? undefined : textOf(one, 2).replaceAll('\n', indent);
   });

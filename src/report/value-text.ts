@@ -37,14 +37,14 @@ export interface Notation {
   readonly inside: (value: ChangedValue, changes: readonly InsideChange[]) => readonly string[];
   /** Where space is short: the columns for each change of a long list. Other long values are then left out. */
   readonly briefWidth?: number | undefined;
-  /** More changes inside one value are counted. 6 by default. */
+  /** The maximum number of changes to list for one value. The rest is counted. 6 by default. */
   readonly changesMax?: number;
 }
 
-/** More changes inside one value are merged. Where space is short, the length of the list replaces them. */
+/** If a value has more changes than this, similar changes are merged. Where space is short, the length of the list replaces them. */
 const unmergedMax = 3;
 
-/** See {@link Notation.changesMax}. */
+/** The {@link Notation.changesMax} for the parts of a value that a property read. */
 const readChangesMax = 40;
 
 /**
@@ -106,19 +106,19 @@ export function readValueTexts(value: ChangedValue, paths: readonly KeyPath[], n
   };
 }
 
-/** The rests of the paths that lead through a key. */
+/** The paths that start with a key, without that key. */
 function pathsBelow(paths: readonly KeyPath[], key: string): readonly KeyPath[] {
   return paths.flatMap((path) => {
     const [first, ...rest] = path;
-    // As JSON, a Set or a Map has another shape than the property saw.
+    // A Set or a Map has a different shape as JSON than the property saw, so its whole value counts as read.
     if (first === undefined || (first === null && !/^\d+$/.test(key))) return [[]];
-    // The path of a change doesn't tell the dots in a key from those between keys.
+    // The path of a change joins its keys with dots, so a key that contains a dot looks like two keys.
     if (first?.startsWith(`${key}.`)) return [[first.slice(key.length + 1), ...rest]];
     return first === null || first === key ? [rest] : [];
   });
 }
 
-/** A longer value loses the fields that a property didn't read. */
+/** A value that is wider than this many columns is printed without the fields that the property didn't read. */
 const wholeWidthMax = 64;
 
 /** A long value with `...` for the fields that are not on these paths, so that shortening its text spares the others. */
@@ -195,10 +195,10 @@ export function unquoted(text: string): string {
   return text.replaceAll(/(?<=[[{,:])"(?!(?:true|false|null)")([a-z_$][\w$]*)"(?=[\]},:])/gi, '$1');
 }
 
-/** A text that may have to give way to others. */
+/** A text with a priority, for choosing what to keep where space is short. */
 export interface RankedText {
   readonly text: string;
-  /** A text with a higher rank is kept first. Of equal ranks, the earlier one is. */
+  /** A text with a higher rank is kept first. Among equal ranks, the earlier text wins. */
   readonly rank: number;
 }
 

@@ -69,7 +69,7 @@ export function modelJson(model: Model): ModelJson {
   return { protocol: protocol.id, size, parameters, mutation, network, faults };
 }
 
-/** What is checked, in JSON. */
+/** The JSON fields that say what was checked. The results of checks, fault levels and walks share them. */
 interface Checked extends ModelJson {
   /** The version of this format. New fields don't increase it. */
   readonly schemaVersion: 1;
@@ -99,7 +99,7 @@ function checkedJson(model: Model, { spec, seconds }: AboutCheck): Checked {
   };
 }
 
-/** The fields of a result that its JSON form has, too, in order. */
+/** The fields that are copied from a check's result to its JSON form, in order. */
 const checkFields = [
   'verdict',
   'distinctStates',
@@ -181,7 +181,7 @@ export interface AboutCheck {
   readonly spec: string;
 }
 
-/** Formats a check as `checkJson` does. */
+/** Builds the JSON form of a check that is already explained. The public `checkJson` calls it. */
 export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJson {
   const { model } = result;
   return {
@@ -264,7 +264,7 @@ export interface LevelsJson extends Checked, Gaps, Pick<CheckJson, 'doubts' | 'b
   readonly levels: readonly FaultLevel[];
 }
 
-/** Formats fault levels as `levelsJson` does. */
+/** Builds the JSON form of fault levels that are already explained. The public `levelsJson` calls it. */
 export function formatLevels(levels: ExplainedLevels, about: AboutCheck): LevelsJson {
   const { model, verdict, faultsPossible } = levels;
   const { faults, broken } = levels.levels.at(-1) as FaultLevel;
@@ -292,7 +292,7 @@ export interface WalkJsonProperty extends CheckJsonProperty {
   readonly notes?: readonly string[];
 }
 
-/** The fields of the result of walks that its JSON form has, too, in order. */
+/** The fields that are copied from the result of random walks to its JSON form, in order. */
 const walkFields = [
   'verdict',
   'seed',
@@ -314,7 +314,7 @@ export interface WalkJson
   readonly properties: readonly WalkJsonProperty[];
 }
 
-/** Formats random walks as `walkJson` does. */
+/** Builds the JSON form of random walks that are already explained. The public `walkJson` calls it. */
 export function formatWalks(result: ExplainedWalks, about: AboutCheck): WalkJson {
   return {
     ...checkedJson(result.model, about),

@@ -36,7 +36,7 @@ export function graphDot(graph: StateGraph): string {
   return [...graphDotLines(graph)].join('');
 }
 
-/** The same in lines: the text of a large graph is too long for one string. */
+/** Like {@link graphDot}, but line by line, because the text of a large graph is too long for one string. */
 export function* graphDotLines(graph: StateGraph): Iterable<string> {
   yield `digraph ${quoted(graph.model.protocol.id)} {\n`;
   for (const line of linesInside(graph)) yield `  ${line}\n`;
@@ -62,7 +62,7 @@ function* linesInside({ states, edges, complete }: StateGraph): Iterable<string>
   }
 }
 
-/** The lines of a state, each to the left; what is too long for one goes on further in. */
+/** The DOT label of a state. Its lines are left-aligned, and long lines wrap with an indent. */
 function stateLabel(label: string): string {
   const lines = label
     .split('\n')
@@ -102,7 +102,7 @@ export function graphAut(graph: StateGraph): string {
   return [...graphAutLines(graph)].join('');
 }
 
-/** The same in lines: the text of a large graph is too long for one string. */
+/** Like {@link graphAut}, but line by line, because the text of a large graph is too long for one string. */
 export function* graphAutLines({ states, edges }: StateGraph): Iterable<string> {
   const initial = states.filter((state) => state.initial);
   const added = initial.length === 1 && initial[0]?.id === 0 ? 0 : 1;
@@ -114,7 +114,7 @@ export function* graphAutLines({ states, edges }: StateGraph): Iterable<string> 
   }
 }
 
-/** A label without what one of the readers of the format may not understand. */
+/** Escapes the characters of a label that tools for the Aldebaran format may misread, such as quotes, `|` and non-ASCII. */
 function asciiLabel(label: string): string {
   const text = onOneLine(label.replaceAll('\\', escapeOf))
     .replace(/"[^"]*"/g, (string) => string.replace(/[()]/g, escapeOf))
@@ -170,7 +170,7 @@ export function graphJson(graph: StateGraph): string {
   return [...graphJsonLines(graph)].join('');
 }
 
-/** The same in parts: the text of a large graph is too long for one string. */
+/** Like {@link graphJson}, but in parts, because the text of a large graph is too long for one string. */
 export function graphJsonLines({ model, complete, states, edges }: StateGraph): Iterable<string> {
   const object: GraphJson = {
     format: 'faultline-graph',
@@ -202,7 +202,7 @@ export function graphMermaid(graph: StateGraph): string {
   return [...graphMermaidLines(graph)].join('');
 }
 
-/** The same in lines: the text of a large graph is too long for one string. */
+/** Like {@link graphMermaid}, but line by line, because the text of a large graph is too long for one string. */
 export function* graphMermaidLines(graph: StateGraph): Iterable<string> {
   yield 'stateDiagram-v2\n';
   for (const line of mermaidLinesInside(graph)) yield `  ${line}\n`;

@@ -17,7 +17,7 @@ interface Participant {
   readonly name: string;
 }
 
-/** Words a trace as `mermaidSequence` does. */
+/** Writes a trace that is already explained as a Mermaid sequence diagram. The public `mermaidSequence` calls it. */
 export function wordMermaid(
   trace: Trace,
   property: TraceProperty | undefined,
@@ -67,7 +67,7 @@ export function wordMermaid(
   return ['sequenceDiagram', ...lines.map((line) => `  ${line}`), ''].join('\n');
 }
 
-/** The end of the loop, and a note why no fairness forbids it. */
+/** The lines that close the `loop` block of a trace's cycle, with a note on why the cycle is fair. */
 function cycleLines(cycle: TraceCycle, steps: number, over: string): readonly string[] {
   const end = cycle.start < steps ? ['end'] : [];
   return [...end, noteLine(over, [cycleText(cycle, steps), ...fairnessTexts(cycle)])];
@@ -96,7 +96,7 @@ function participantLine({ process, name }: Participant): string {
 
 interface Naming {
   readonly names: ReadonlyMap<string, string>;
-  /** The first and the last participant, as a note over all names them. */
+  /** The first and the last participant, for a `Note over` that spans the whole diagram. */
   readonly allParticipants: string;
 }
 
@@ -120,7 +120,7 @@ function cutOffLine(message: Envelope, names: Naming['names']): string {
   return `${names.get(from)} -x ${names.get(to)}: ${mermaidText(text)}`;
 }
 
-/** An arrow without a head is that of a message which is still on its way. */
+/** Mermaid's arrow for a step. The arrow has no head if the message is still in flight. */
 function arrowOf(step: TakenStep): string {
   const { line, end } = strokeOf(step);
   return `${line === 'solid' ? '-' : '--'}${{ head: '>>', cross: 'x', open: '>' }[end]}`;
@@ -128,7 +128,7 @@ function arrowOf(step: TakenStep): string {
 
 const noteWidth = 40;
 
-/** A note, in lines that do not make the diagram much wider. */
+/** A Mermaid note, wrapped so that it hardly widens the diagram. */
 function noteLine(over: string, texts: readonly string[]): string {
   const lines = texts.flatMap((text) => wrap(text, noteWidth));
   return `Note over ${over}: ${lines.map(mermaidText).join('<br/>')}`;

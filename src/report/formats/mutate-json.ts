@@ -51,7 +51,7 @@ interface MutantJson extends Pick<
   readonly property: string | null;
   /** The length of the counterexample, or null. */
   readonly steps: number | null;
-  /** Why it was cut off, or its error. */
+  /** Why the mutant's check was cut off, or the error that the mutant caused. */
   readonly why: string | null;
   /** The reason that the spec's `survivors` give for this mutant, or null. */
   readonly allowed: string | null;
@@ -70,17 +70,17 @@ interface MutantJson extends Pick<
 export type MutantCounts = Readonly<{
   /** All mutants. */
   mutants: number;
-  /** Those that violate a property. */
+  /** The mutants that violate a property. */
   caught: number;
-  /** Those that violate no property. */
+  /** The mutants that violate no property. */
   survive: number;
-  /** Those for which a limit has left a property undecided. */
+  /** The mutants for which a limit has left a property undecided. */
   cutOff: number;
-  /** Those in which a step or a property throws an error. */
+  /** The mutants in which a step or a property throws an error. */
   throw: number;
-  /** Those whose chart can't be checked. */
+  /** The mutants whose chart can't be checked. */
   refused: number;
-  /** Those that an interruption has left unchecked. */
+  /** The mutants that an interruption has left unchecked. */
   unchecked: number;
 }>;
 

@@ -14,7 +14,7 @@ export type VectorClock = Readonly<Record<string, number>>;
 /** The regular expression with which ShiViz parses events, on the first line of the log. */
 const parser = String.raw`(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`;
 
-/** Words a trace as `shivizLog` does. */
+/** Writes a trace that is already explained as a ShiViz log. The public `shivizLog` calls it. */
 export function wordShiviz(
   trace: Trace,
   property: TraceProperty | undefined,

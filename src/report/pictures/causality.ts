@@ -127,7 +127,7 @@ export interface LocalRun {
   readonly process: string;
   /** The number of the first step. */
   readonly from: number;
-  /** The number of the last one. */
+  /** The number of the last step. */
   readonly until: number;
 }
 

@@ -36,7 +36,7 @@ export function isInside(inner: Box, outer: Box): boolean {
   );
 }
 
-/** The smallest rectangle around others; of none, an empty one at the origin. */
+/** The bounding box of some rectangles. Without any, an empty rectangle at the origin. */
 export function around(boxes: readonly Box[]): Box {
   if (boxes.length === 0) return { x: 0, y: 0, width: 0, height: 0 };
   const x = smallest(boxes.map((box) => box.x));
@@ -83,9 +83,9 @@ export function withMargin({ x, y, width, height }: Box, margin: number): Box {
  */
 export const fontFamily = "Helvetica, Arial, 'Liberation Sans', Arimo, 'Nimbus Sans', sans-serif";
 
-/** How a text is set. */
+/** The font of a text. */
 export interface Face {
-  /** In units of the picture. */
+  /** The font size, in units of the picture. */
   readonly size: number;
   readonly bold?: boolean;
   /** Whether all letters are equally wide, as in code. */
@@ -124,7 +124,7 @@ export function baseline(lineHeight: number, { size }: Face): number {
   return (lineHeight + 0.718 * size) / 2;
 }
 
-/** A text that fits a width: its end gives way to `…`. */
+/** Cuts a text to a width, with `…` in place of its end. */
 export function fitted(text: string, width: number, face: Face): string {
   if (textWidth(text, face) <= width) return text;
   let head = '';
@@ -161,13 +161,13 @@ const others: Readonly<Record<string, number>> = {
   '—': 1000,
   '’': 222,
   '…': 1000,
-  // These are taken from other fonts.
+  // Helvetica lacks these characters, so their widths come from other fonts.
   '→': 1000,
   '⇒': 1000,
   '✕': 838,
 };
 
-/** From the space to the tilde, in thousandths of the size. */
+/** The widths of the ASCII characters from the space to the tilde, in thousandths of the font size. */
 const regularWidths: Widths = [
   278, 278, 355, 556, 556, 889, 667, 191, 333, 333, 389, 584, 278, 333, 278, 278, 556, 556, 556,
   556, 556, 556, 556, 556, 556, 556, 278, 278, 584, 584, 584, 556, 1015, 667, 667, 722, 722, 667,
@@ -189,7 +189,7 @@ export function apart(from: Point, to: Point): number {
   return Math.hypot(to.x - from.x, to.y - from.y);
 }
 
-/** The point at a part of the way from one point to another. */
+/** The point at a fraction of the way from one point to another. */
 export function between(from: Point, to: Point, part: number): Point {
   return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
 }

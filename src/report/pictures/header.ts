@@ -18,7 +18,7 @@ export const searchQuery = '?search';
 /** The key under which the browser stores the color scheme. VitePress has chosen it. */
 export const themeKey = 'vitepress-theme-appearance';
 
-/** Where a page stands. */
+/** The location of a page within the site, for the links of its header. */
 export interface HeaderPlace {
   /** The address of the lab, without `#`. Empty in the lab itself. */
   readonly lab: string;

@@ -17,17 +17,17 @@ export interface TimelineMark {
   readonly rank: number;
 }
 
-/** How a page sees the steps of a run. */
+/** Options for marking the steps of a run on a timeline. */
 interface MarkOptions {
   /** The violated properties that the page points out at a step. By default, it points out none. */
   readonly violatedAt?: (step: Step) => readonly string[];
   /** The number of the step with a mutation's first mistake. */
   readonly mistakeStep?: number | undefined;
-  /** By default, the looks that the protocol declares. */
+  /** Returns the looks after a step. By default, the looks that the protocol declares. */
   readonly looksAt?: (step: Step) => StateLooks;
 }
 
-/** A run grows step by step, and is marked again each time. */
+/** Caches what is drawn for each state, because a growing run is marked again after every step. */
 const knownThings = new WeakMap<StateLooks, readonly DrawnThing[]>();
 
 /** A timeline names at most this many moments. */
@@ -55,7 +55,7 @@ export function timelineMarks(
   const marks = path.slice(1).flatMap((step) => {
     if (!step.isTaken()) return [];
     const own = markOf(step, thingsAt);
-    // The picture's word for a harm is the shorter one.
+    // If the step already has a mark for the harm in its picture, keep that mark, whose text is shorter.
     const mark = step === violation && own?.rank !== 0 ? harmMark(step, violatedAt(step)) : own;
     if (step.depth === mistakeStep && mark?.rank !== 0) return { ...mistakeMark, step: step.depth };
     return mark === undefined ? [] : { ...mark, step: step.depth };
@@ -96,7 +96,7 @@ type Unplaced = Omit<TimelineMark, 'step'>;
 const mistakeMark: Unplaced = { icon: 'alert', text: 'Mistake', isBad: true, rank: 0 };
 const violationMark: Unplaced = { icon: 'cross', text: 'Violation', isBad: true, rank: 0 };
 
-/** Names a violation for its harm, if a property says it in few enough letters. */
+/** The mark of a violation. Its text is the `harm` of a violated property, if that has at most 34 characters. */
 function harmMark({ model }: Step, names: readonly string[]): Unplaced {
   const harms = names.flatMap((name) => model.properties[name]?.harm ?? []);
   const harm = harms.find(({ length }) => length <= 34);
@@ -105,7 +105,7 @@ function harmMark({ model }: Step, names: readonly string[]): Unplaced {
 
 type UnmarkedKind = 'deliver' | 'duplicate' | 'reorder' | 'stimulus' | 'answer' | 'tick';
 
-/** `$` stands for the name of the process. */
+/** The timeline mark of each kind of action. In its text, `$` stands for the name of the process. */
 const actionMarks: Partial<Record<Action['kind'], Unplaced>> = {
   crash: { icon: 'power', text: '$ crashes', isBad: true, rank: 1 },
   pause: { icon: 'snow', text: '$ freezes', isBad: false, rank: 1 },

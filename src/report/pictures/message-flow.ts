@@ -113,7 +113,7 @@ export interface FlowRow {
   readonly points: readonly Point[];
   /** The label of the arrow. */
   readonly label: FlowText;
-  /** The size in which the message was found, if it is another one than that of the picture. */
+  /** The name of the protocol size at which the message was found, if the picture is of another size. */
   readonly size: FlowText;
   /** The states in which it is sent and received, beside the lanes. */
   readonly states: readonly FlowText[];

@@ -9,9 +9,9 @@ export interface SlideText {
   /** The small line at the top, such as the title of the lesson. */
   readonly heading: string;
   readonly headline: string;
-  /** The explanation below it. */
+  /** The explanation below the headline. */
   readonly rest: string;
-  /** Those of a question. They stand beside the picture. */
+  /** The possible answers, if the slide asks a question. They are shown beside the picture. */
   readonly choices?: readonly string[];
 }
 

@@ -86,7 +86,7 @@ export function arrowGroups(
   });
 }
 
-/** Whether two arrows have the same sender, and neither one hides that the other doesn't arrive. */
+/** Whether two arrows can share a line: they have the same sender, and neither would hide that the other's message doesn't arrive. */
 function fansOut(one: RowArrow, other: RowArrow): boolean {
   const hides = (long: RowArrow, short: RowArrow) =>
     long.fate !== short.fate &&
@@ -155,7 +155,7 @@ function nameElements(group: ArrowGroup, left: number, { top, bottom, lanes }: A
   const middle = (Math.min(...ends) + Math.max(...ends)) / 2;
   const y = Math.max(top + half, Math.min(bottom - half, middle));
   const x = left + nameWidth - 4;
-  // The plate interrupts the lines of the rows.
+  // The background of the name covers the lines of the rows.
   const plate = { x: left, y: y - half - 2, width: nameWidth + 1, height: 2 * half + 4 };
   return [
     element('rect', { class: 'plate', ...plate }),

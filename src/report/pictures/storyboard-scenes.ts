@@ -27,10 +27,10 @@ export interface Board {
 /** A column of a slide. */
 export interface BoardScene {
   readonly says: string;
-  /** Its step numbers, and whether they have the mistake or repeat. */
+  /** The scene's step numbers, and whether these steps contain the mistake or repeat forever. */
   readonly heading: string;
   readonly kind: 'plain' | 'mistake' | 'harm';
-  /** By row. */
+  /** The card of each process, by row. */
   readonly cards: readonly Card[];
   readonly arrows: readonly ArrowGroup[];
   /** The rows below which a partition cuts the network. */
@@ -41,7 +41,7 @@ export interface BoardScene {
 export interface Card {
   readonly kind: string;
   readonly words: readonly Word[];
-  /** Whether the scene has left it unchanged. The last scene is the result, and has no old cards. */
+  /** Whether the scene has left the process unchanged. Never true in the last scene, which shows the result. */
   readonly isOld?: boolean;
 }
 

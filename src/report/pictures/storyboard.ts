@@ -27,7 +27,7 @@ const width = 1280;
 const height = 720;
 const margin = 28;
 
-/** The sizes of the text to try. The last one can still be read from the back of a room. */
+/** The font sizes to try. The smallest can still be read from the back of a room. */
 const fontSizes = [28, 26, 24, 22, 20, 19, 18];
 
 /** How the text of the cards is set. */
@@ -99,7 +99,7 @@ function footTexts({ model }: Trace, { says }: TraceProperty, board: Board): rea
 /** The space inside a card. */
 const padding = 7;
 
-/** The scenes between two heights. Undefined if they don't fit with this size of text. */
+/** Draws the scenes between `top` and `bottom`. Undefined if they don't fit with this font size. */
 function gridElements(
   { names, scenes }: Board,
   { top, bottom }: { readonly top: number; readonly bottom: number },

@@ -64,7 +64,7 @@ function attributesText(attributes: SvgAttributes): string {
   return text;
 }
 
-/** A number as a picture has it: at most two decimals. */
+/** Formats a number for SVG, with at most two decimals. */
 export function numberText(value: number): string {
   const rounded = Math.round(value * 100) / 100;
   return String(Object.is(rounded, -0) ? 0 : rounded);
@@ -88,7 +88,7 @@ export function escaped(text: string): string {
   return isPlain.test(text) ? text : written(text);
 }
 
-/** Most texts are: ASCII without what XML gives a meaning. */
+/** Matches ASCII text without characters that XML must escape, which is the common case. */
 const isPlain = /^[ !#-%(-;=?-~]*$/;
 
 function written(text: string): string {
@@ -99,40 +99,37 @@ function written(text: string): string {
 
 /** How a picture is to be drawn. */
 export interface PictureOptions {
-  /** By default the picture follows the reader's system. */
+  /** The color theme. By default, the picture follows the reader's system. */
   readonly theme?: Theme;
-  /**
-   * Begins the ids within the picture; by default its kind. Pictures that stand in one page need different
-   * ones.
-   */
+  /** The prefix of the ids in the picture. By default, its kind. Pictures on the same page need different prefixes. */
   readonly id?: string;
 }
 
 /** A picture: what it shows, in words and in shapes. */
 export interface Picture {
-  /** A class of its root, to which its rules are limited: `chart`. */
+  /** The CSS class of the root element, such as `chart`. The picture's rules apply only inside it. */
   readonly kind: string;
-  /** What it shows, in a few words. */
+  /** What the picture shows, in a few words. */
   readonly title: string;
-  /** The same for those who cannot see it: what stands in it. */
+  /** The content of the picture in words, for screen readers. */
   readonly description: string;
   readonly width: number;
   readonly height: number;
-  /** Its style, over that of every picture. */
+  /** The picture's CSS rules, in addition to those that all pictures have. */
   readonly rules: StyleRules;
   readonly content: readonly SvgElement[];
   /** Whether its content has links. */
   readonly hasLinks?: boolean;
   /** The colors that its rules name. By default, {@link themes}. */
   readonly colors?: ThemeColors;
-  /** CSS for its motions. A picture with one theme is still. */
+  /** The CSS for animations. A picture with a fixed theme isn't animated. */
   readonly motion?: string;
 }
 
 /** The colors of each theme, by their names. */
 type ThemeColors = Readonly<Record<keyof typeof themes, Readonly<Record<string, string>>>>;
 
-/** What all pictures have in common. */
+/** The CSS rules that all pictures share. */
 const commonRules: StyleRules = {
   text: `font-family: ${fontFamily}; white-space: pre; fill: var(--ink)`,
   '.backdrop': 'fill: var(--surface)',
@@ -149,7 +146,7 @@ export function pictureText(picture: Picture, options: PictureOptions = {}): str
   return svgText(element(name, attributes, [...children, ...views]));
 }
 
-/** What `chart.svg#dark` points to. */
+/** The targets of addresses such as `chart.svg#dark`, which select a theme. */
 const themeViews = (['light', 'dark'] as const).map((id) => element('view', { id }));
 
 /** A whole picture as data. */
@@ -181,7 +178,7 @@ export function pictureElement(
   );
 }
 
-/** The style sheet that was made last for a kind of picture and a theme: its rules hardly ever change. */
+/** Caches the last style sheet for each kind of picture and theme, because the rules hardly ever change. */
 const sheets = new Map<string, { readonly rules: StyleRules; readonly sheet: string }>();
 
 function sheetOf({ kind, rules, colors, motion = '' }: Picture, theme: Theme): string {
@@ -193,21 +190,21 @@ function sheetOf({ kind, rules, colors, motion = '' }: Picture, theme: Theme): s
   return sheet;
 }
 
-/** Where a text stands. */
+/** The position and alignment of a text. */
 export interface TextPlace {
   readonly x: number;
-  /** Of the baseline. */
+  /** The vertical position of the baseline. */
   readonly y: number;
-  /** A class, for which the picture has a rule. */
+  /** The CSS class of the text. */
   readonly kind?: string;
   /** Which end of the text is at x; by default the start. */
   readonly anchor?: 'start' | 'middle' | 'end';
 }
 
-/** A piece of a line that is set in a way of its own. */
+/** A piece of a line of text that has its own font. */
 export interface TextRun extends Face {
   readonly text: string;
-  /** A class, for which the picture has a rule. */
+  /** The CSS class of the piece. */
   readonly kind: string;
 }
 
@@ -222,7 +219,7 @@ export function textElement(text: string, place: TextPlace & Face): SvgElement {
   return element('text', attributes, [text]);
 }
 
-/** A line of text of several pieces, as wide as all of them are. */
+/** Draws a line of text that consists of pieces in different fonts. */
 export function runsElement(runs: readonly TextRun[], place: TextPlace): SvgElement {
   const width = runs.reduce((sum, run) => sum + textWidth(run.text, run), 0);
   return element(
@@ -256,7 +253,7 @@ export function arrowHead(from: Point, tip: Point, length: number): readonly Poi
   return [tip, toward(tip, back, length, -length / 2), toward(tip, back, length, length / 2)];
 }
 
-/** Points as the attribute `points` of a polygon or a polyline has them. */
+/** Formats points for the `points` attribute of a polygon or a polyline. */
 export function pointsText(points: readonly Point[]): string {
   return points.map(({ x, y }) => `${numberText(x)},${numberText(y)}`).join(' ');
 }
@@ -314,7 +311,7 @@ function themeColors(side: 0 | 1) {
     'bad-soft': palette['fault-wash'][side],
     warn: ['#855600', '#e8b44c'][side] as string,
     'warn-soft': ['#fdf0d2', '#41341a'][side] as string,
-    // The hues of the network's picture, in their order. Text needs darker ones than lines.
+    // Processes have the hues of the network picture, in the same order. Text needs darker shades than lines do.
     'process-1': palette['hue-1-line'][side],
     'process-2': ['#8f6500', '#ffcd57'][side] as string,
     'process-3': palette['hue-3-line'][side],
@@ -332,7 +329,7 @@ export type Colour = keyof (typeof themes)['light'];
 /** One theme, or what the reader's system asks for. */
 export type Theme = keyof typeof themes | 'auto';
 
-/** Rules of a picture: declarations by selector, which has no commas but those between selectors. */
+/** The CSS rules of a picture: declarations by selector. A key may have commas only between selectors. */
 export type StyleRules = Readonly<Record<string, string>>;
 
 /**
@@ -355,7 +352,7 @@ export function styleSheet(
   const own = Object.entries(rules)
     .map(([inside, style]) => `${within(selector, inside)} { ${style} }\n`)
     .join('');
-  // Wherever it stands, it is no wider than there is room.
+  // The picture is never wider than its container.
   const fitting = `${selector} { max-width: 100%; height: auto }\n`;
   if (theme !== 'auto')
     return fitting + own.replaceAll(/var\(--([\w-]+)\)/g, literal(colors[theme]));
@@ -369,12 +366,12 @@ export function styleSheet(
   ].join('\n');
 }
 
-/** The theme and the name of a picture, chosen by the page or the command that shows it. */
+/** A selector for a picture whose theme is chosen by `data-theme` on an ancestor, or by an address such as `chart.svg#dark`. */
 function asked(selector: string, theme: keyof typeof themes): string {
   return `:is([data-theme='${theme}'] ${selector}, ${selector}:has(> #${theme}:target))`;
 }
 
-/** A selector, or several with commas between, limited to what is inside of another. */
+/** Prefixes each selector of a comma-separated list with `outer`. */
 function within(outer: string, inside: string): string {
   return inside
     .split(',')

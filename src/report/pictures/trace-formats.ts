@@ -71,7 +71,7 @@ export const traceFormats = {
     extension: 'html',
     mediaType: 'text/html',
     hasTheme: false,
-    // Each step has a line in the list.
+    // The page lists every step on a line of its own, so its size grows with the trace.
     stepsMax: 300,
     write: async (trace, about) =>
       (await import('./network/network-player.ts')).traceHtml(trace, about),

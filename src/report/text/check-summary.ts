@@ -133,7 +133,7 @@ type Lines = (
   detail: Pick<StepTextOptions, 'stepRowsMax' | 'isPictured' | 'isByScene'>,
 ) => readonly string[];
 
-/** A text with the data of the protocol's looks. It has every field if the protocol has no looks or no sentences. */
+/** The summary with a trace that shows the data of the protocol's looks. Without looks or sentences, the trace shows every field. */
 function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyResult>): string {
   const hasLooks = (explanation?.stateLooks ?? []).length > 0;
   const isPictured = hasLooks && isNarrated(trace!.model);
@@ -147,7 +147,7 @@ function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyRe
 /** A textbook run that takes more lines than this is told scene by scene. */
 const toldLinesMax = 60;
 
-/** Says so if a textbook run has other parameters than the checked model, which its sequel needs. */
+/** A note that the textbook run has other parameters than the checked model, which it needs to show the damage. No lines if they are the same. */
 function sequelLines(
   { model }: ExplainedCheck,
   { trace }: PropertyResult,
@@ -160,10 +160,7 @@ function sequelLines(
   return hang('  ', `To show the damage, the run below has ${changed.join(', ')}.`, columns);
 }
 
-/**
- * The known weakness whose counterexample is the result: one that is all that was asked for, or one with a textbook run that
- * the chosen options bring about, as `--pauses 1` does for a lock.
- */
+/** The expected violation whose counterexample is shown as the result. Either it is the only property that was asked for, or the chosen options enable its textbook run, as `--pauses 1` does for a lock. */
 function askedWeakness({ worst, properties, model: { protocol } }: ExplainedCheck) {
   if (worst?.trace === undefined) return undefined;
   if (properties.length === 1) return worst;
@@ -232,7 +229,7 @@ function isSurprising({ verdict, expected, scope, why }: PropertyResult): boolea
   return (verdict === 'violated') !== (expected === 'violated');
 }
 
-/** How many properties are named. */
+/** The maximum number of properties to name in a summary. */
 const namesMax = 16;
 
 /** The properties that hold, and how many goals are reached. */

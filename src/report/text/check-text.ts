@@ -49,13 +49,13 @@ import type { FaultLevel } from '../../check/result.ts';
 export interface CheckTextOptions extends TextOptions {
   /** How long the check took. */
   readonly seconds: number;
-  /** Of a single machine: the statement that imports it. */
+  /** For a single machine: the statement that imports it. */
   readonly machineImport?: string | undefined;
-  /** Of a single machine: whether to leave out ignored events, and errors that generated values may have caused. */
+  /** For a single machine: whether to leave out ignored events, and errors that generated values may have caused. */
   readonly isBrief?: boolean | undefined;
 }
 
-/** Words a check as `checkText` does. */
+/** Writes the report of a check that is already explained. The public `checkText` calls it. */
 export function wordCheck(result: ExplainedCheck, options: CheckTextOptions): string {
   if (result.machine !== undefined) return machineText(result, result.machine, options);
   const sections = [
@@ -207,7 +207,7 @@ export const quantifiers: Readonly<Record<PropertyResult['kind'], string>> = {
   ltl: 'in every behavior',
 };
 
-/** Where there are fewer states, most of the memory is room for more of them. */
+/** The memory per state is only reported from this many states on. With fewer, most of the memory is spare capacity. */
 const statesToShareMin = 100_000;
 
 /** The size of a search, and its cost. */
@@ -316,7 +316,7 @@ function roundText({ start, steps, rising }: Livelock, end: number): string {
   return `${round} one round. Such rounds went on for ${counted(steps, 'step')}${numbers}.`;
 }
 
-/** The last word of a check: the verdict, what was covered, and what was not. */
+/** The last paragraph of a check's report: the verdict, what was covered, and what was not. */
 export interface CoverageText {
   readonly text: string;
   readonly tint: Tint;
@@ -383,7 +383,7 @@ export function obsoleteText({ obsolete, isExplored }: ExplainedCheck): string |
   return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }
 
-/** What the search in which times age has established, and what it assumes. Undefined unless a scope rests on it. */
+/** What the search with aging timestamps has established, and what it assumes. Undefined unless the scope of a verdict relies on that search. */
 function agingText({ aging, model, properties }: ExplainedCheck): string | undefined {
   const isSampled = properties.some(({ scope }) => scope?.grid?.sampledAfterMs !== undefined);
   if (aging === undefined || !isSampled) return undefined;
@@ -486,11 +486,11 @@ function limitText(ending: EarlyEnding, limited = 'the number of states'): strin
   return `The limit on ${ending === 'bytesMax' ? 'memory' : limited} was reached`;
 }
 
-/** Of a check that found every state, and was then ended while it decided about behaviors or compared merged states. */
+/** The text for a check that found every state, but was stopped while it checked liveness or compared merged states. */
 function undecidedText(result: ExplainedCheck): string {
   if (result.ending === 'stopped')
     return `${completeText(result)} The check stopped at a violation.`;
-  // A limit on states can't end a search that has all its states, but it can end the next search in time.
+  // Once all states are found, a limit on states can only end a further search of a timed model.
   const what = limitText(result.ending as EarlyEnding, result.aging ? undefined : 'time');
   if (result.bound !== undefined) return `${what} before the longer runs were tried.`;
   if (result.aging !== undefined) return `${what} in a further search.`;
@@ -537,7 +537,7 @@ export interface LevelsTextOptions extends TextOptions {
   readonly seconds: number;
 }
 
-/** Words fault levels as `levelsText` does. */
+/** Writes the report of fault levels that are already explained. The public `levelsText` calls it. */
 export function wordLevels(levels: ExplainedLevels, options: LevelsTextOptions): string {
   const sections = [
     headLines(levels, options),

@@ -14,7 +14,7 @@ import {
 
 const columns = ['checked', ...coverageSources] as const;
 
-/** More local states than a record lists. */
+/** Shown instead of a number of local states that is too large for a coverage record to list. */
 const manyText = '10 000+';
 
 /** A line of the table: a name, and a cell for each column. */

@@ -3,7 +3,7 @@ import { counted } from '../text-layout.ts';
 import { boundText, budgetsText, type Bounded } from './growth-text.ts';
 import { commonScope, scopeText } from './scope-text.ts';
 
-/** What a result and its JSON form have in common. */
+/** The fields that the texts about a covering search need. Both a result and its JSON form have them. */
 interface Covered extends Pick<SearchResult, 'covering' | 'distinctStates'> {
   readonly model: Pick<SearchResult['model'], 'network'>;
   readonly properties: readonly Pick<PropertyResult, 'name' | 'copiesMax' | 'scope' | 'verdict'>[];
@@ -39,7 +39,7 @@ export function coveringEndingText(
   bounds: readonly string[],
 ): string {
   const within = bounds.map((bound) => ` ${bound}`).join(' and');
-  // The plain verdict has said it.
+  // The verdict "holds" already says which repeated messages are covered.
   const repeats = result.verdict === 'holds' ? '' : coveredText(result);
   if (copiesText(result.properties) === '')
     return `${coveringStatesText(result)}${within}${repeats && `,${repeats}`}.`;

@@ -33,7 +33,7 @@ export interface Doubted {
   readonly doubts: readonly Doubt[];
 }
 
-/** The doubts of one kind. */
+/** The type of the doubts of one kind. */
 export type DoubtOf<Kind extends Doubt['kind']> = Doubt & { readonly kind: Kind };
 
 /** For each kind of doubt, its group and its sentences. A condition has a clause instead. */

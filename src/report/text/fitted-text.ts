@@ -26,7 +26,7 @@ export function focusOn(reads: readonly DataRead[], end: StateRecord): PropertyF
   const types = ofKind('messages');
   const states = ofKind('state');
   const fields = new Set(keys.flatMap((read) => fieldTexts(valueRead(read, end), read.name)));
-  // The same word under another name is likely the same value. The same number isn't.
+  // A word that appears under another field name is probably the same value. Equal numbers are often a coincidence.
   const wordsIn = (field: string) => field.slice(field.indexOf('=')).match(/[a-z_][\w-]*/gi) ?? [];
   const words = new Set([...fields].flatMap(wordsIn));
   for (const word of ['true', 'false', 'null']) words.delete(word);
@@ -54,7 +54,7 @@ export function valueRead({ name, of }: DataRead, state: StateRecord): unknown {
 /** The shortened text of a message. */
 export interface FittedMessage {
   readonly text: string;
-  /** False if it has lost all its fields, or one that the property read. */
+  /** False if the text has lost all fields of the message, or a field that the property read. */
   readonly isTelling: boolean;
 }
 
@@ -83,7 +83,7 @@ export function fittedMessage(
 
 /** What decides which regions of a state are kept. */
 interface RegionRanks {
-  /** The states of the chart before, in order. */
+  /** The earlier states of the chart, in order. */
   readonly earlier: readonly unknown[];
   /** Whether the property asked for a state in a region. */
   readonly isRead?: (region: string) => boolean;

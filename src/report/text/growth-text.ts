@@ -4,10 +4,10 @@ import type { RunBound } from '../../engine/verdict/run-bound.ts';
 import { counted, grouped, onOneLine, wrap } from '../text-layout.ts';
 import { listBudgets, type Budgets, type SourceBudget } from '../../protocol/budgets.ts';
 
-/** How many things that grew are named. */
+/** The maximum number of growing values to name. */
 const growthMax = 4;
 
-/** What a result and its JSON form have in common. */
+/** The fields about bounds and growth. Both a result and its JSON form have them. */
 export type Bounded = Pick<ExplainedCheck, 'bound' | 'growth' | 'climbed'>;
 
 /** The runs within a bound: `with up to 10 timeouts and stimuli (105 694 states)`. */
@@ -50,7 +50,7 @@ function longerRunsText(result: Bounded): string {
   return `There are longer runs, because ${keepsGrowingText(growing.what)}.${climbedText(result)}`;
 }
 
-/** A space and a sentence on how far the growing numbers were tried. Empty if none got far. */
+/** A sentence, with a leading space, about the highest values that growing numbers reached. Empty if none got high. */
 export function climbedText({ climbed = [] }: Bounded): string {
   return climbed.length === 0 ? '' : ` Random runs took ${valuesText(climbed)}.`;
 }
@@ -88,7 +88,7 @@ export function keepsGrowingText(what: string): string {
   return onOneLine(`${quoted(what)} keeps growing`);
 }
 
-/** What grew until a check was cut short. No lines when nothing did, or when the verdict says it. */
+/** Lines about the values that kept growing until a check was cut short. Empty if nothing grew, or if the verdict names them. */
 export function growthLines(
   { growth, bound, model }: ExplainedCheck,
   columns: number,

@@ -64,7 +64,7 @@ function gapsIn(model: Model): readonly (string | false)[] {
   ];
 }
 
-/** Whether a size is another model that has the faults and options of this one. Only the protocol can rank its other numbers. */
+/** Whether a size gives a different model that includes the faults and options of this model. Other numbers aren't compared, because only the protocol knows which values are stronger. */
 function isCoveredBy(size: string, model: Model): boolean {
   let other: Model;
   try {

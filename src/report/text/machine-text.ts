@@ -137,7 +137,7 @@ export function machineSummary({ findings, reached }: MachineFindings, states: n
 interface Line {
   readonly text: string;
   readonly below?: string | readonly string[];
-  /** What comes last and must work as it stands, so it isn't wrapped. */
+  /** Code to print last. It isn't wrapped, so that it can be copied. */
   readonly code?: string;
 }
 
@@ -324,7 +324,7 @@ function mayThrowLines(
   return [{ text: `may throw, depending on payloads: ${names(steps)}` }];
 }
 
-/** Each hint may be the only one that matters, so few are left out, whatever fits on a screen. */
+/** The maximum number of hints. It doesn't shrink to fit the screen, because any hint may be the one that matters. */
 const hintsMax = 8;
 
 function hintTexts(found: readonly MachineFinding[]): readonly string[] {
@@ -337,7 +337,7 @@ function moreTexts(count: number): readonly string[] {
   return count > 0 ? [`and ${grouped(count)} more (--json lists them)`] : [];
 }
 
-/** The transitions that keep the check from the most states come first. */
+/** The line about unreached states. It first names the transitions that block the most states. */
 function notReachedLine(
   found: readonly MachineFinding[],
   names: (items: readonly string[]) => string,
@@ -368,7 +368,7 @@ function errorText({ kind, state, names, detail, place }: MachineFinding): strin
   return `${when}: ${detail}${place === undefined ? '' : ` (${place})`}`;
 }
 
-/** An actor without a name is already called after its state. */
+/** Names an actor whose failure is a finding. An unnamed actor's id already contains its state, so the state isn't repeated. */
 function failureText({ state, names: [actor = ''] }: MachineFinding): string {
   return actor.endsWith(` in ${state}`) ? actor : `${actor} in ${state}`;
 }
@@ -429,7 +429,7 @@ function assumedLines(
   ];
 }
 
-/** A test with a question of the author's own, ready to be changed. */
+/** A template for a test in which the author checks a property of their own. */
 function questionLines(
   { machine }: ExplainedCheck,
   { machineImport, columns, palette }: Options,
@@ -485,7 +485,7 @@ function restoredTexts({ findings, isRestored }: MachineFindings): readonly stri
   ];
 }
 
-/** What the check took for granted about the surroundings of the machine. */
+/** Sentences about what the check assumed of the machine's environment. */
 function assumedTexts(result: ExplainedCheck): readonly string[] {
   const { unnamedTypes = [], guessedTypes = [] } = result.model.protocol.machine ?? {};
   const declared = unnamedTypes.filter((type) => !guessedTypes.includes(type));

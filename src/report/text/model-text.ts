@@ -46,7 +46,7 @@ export function effectiveParametersText(
     allFaultKinds.some((kind) => {
       const limitWith = (given: number) => limitOf(budgetOf(declaredWith(name, given), kind));
       if (limitOf(budgetOf(model, kind)) === value || limitWith(value) !== value) return false;
-      // The values are equal by chance unless the limit follows the parameter.
+      // The parameter and the limit may be equal by chance, so test whether the limit follows a change of the parameter.
       return limitWith(value + 1) === value + 1;
     });
   const effective = listed.filter(
@@ -83,7 +83,7 @@ export function modelNotes(model: Model): readonly string[] {
   ];
 }
 
-/** An option that allows a fault keeps the declared scope, which the user may not know. */
+/** Names the processes that a fault spares. An option that allows a fault keeps the protocol's scope for it, which the user may not know. */
 function sparedTexts(model: Model): readonly string[] {
   const { protocol, parameters, network, processes, mutation } = model;
   if (protocol.mutations[mutation ?? '']?.faults !== undefined) return [];
@@ -147,7 +147,7 @@ const faultTexts: Readonly<
   Record<FaultKindOn<'process' | 'network'>, (faults: Faults) => readonly string[]>
 > = {
   crash: ({ crash }) => [crashText(crash)],
-  // The sentence about crashes mentions it.
+  // Amnesia is part of the sentence about crashes.
   amnesia: () => [],
   pause: ({ pause }) =>
     happens(pause) ? [`${timesText(pause, 'pause', 'pauses')}${whoText(pause)}.`] : [],

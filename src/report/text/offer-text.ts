@@ -1,4 +1,4 @@
-/** The end of a result that is `unknown` only because nobody has declared its bound. */
+/** The end of the report for a verdict that is `unknown` only because the user hasn't accepted its bound. */
 import type { ExplainedCheck } from '../../check/explain.ts';
 import type { BoundOffer } from '../../check/offer.ts';
 import { onOneLine, shellWord, wrap, type TextOptions } from '../text-layout.ts';

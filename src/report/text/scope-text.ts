@@ -12,7 +12,7 @@ import {
   type Bounded,
 } from './growth-text.ts';
 
-/** What a result and its JSON form have in common. */
+/** The fields that the texts about a verdict's scope need. Both a result and its JSON form have them. */
 interface Scoped extends Pick<Bounded, 'bound'> {
   readonly zones?: ExplainedCheck['zones'];
   readonly model?: Partial<Pick<ExplainedCheck['model'], 'time' | 'network'>>;
@@ -90,7 +90,7 @@ function ofBudgets(result: ExplainedCheck, scope: Scope): Advice | undefined {
   const { model, bound } = result;
   if (scope.budgets === undefined || bound !== undefined) return undefined;
   const pass = `pass ${higherBudgetsText(scope.budgets, model.parameters)}`;
-  // The counts don't tell which of several limits has cut off a run.
+  // The result doesn't tell which of several limits has cut off a run, so the advice names them all.
   const [, otherStep] = ofOwnBound(result, scope) ?? [];
   return otherStep === undefined
     ? ['there are runs with more work', pass]

@@ -43,7 +43,7 @@ export interface SequenceChart {
   readonly leftOut: readonly string[];
 }
 
-/** Longer charts repeat the names of the processes at the end. */
+/** A chart with more rows than this repeats the names of the processes at its end. */
 const screenRows = 40;
 
 /** In a brief chart, the rows that the text of a message may have above its arrow. */
@@ -330,7 +330,7 @@ function actionRows(chart: Chart, step: TakenStep, text: string): readonly Row[]
     });
   }
   if (step.taken.command !== undefined) {
-    // A command is short, and can't do without any of its words.
+    // The text of a server's command may cover other lanes, because it is short and needs all of its words.
     const widthMin = chart.columns;
     return arrowRows(chart, state, arrowFor(chart, step, action), { text, tint, widthMin });
   }
@@ -464,7 +464,7 @@ function wantedGap(trace: Trace, steps: readonly TakenStep[], shown: readonly st
   return Math.max(...boxes, ...actions, ...cutOff);
 }
 
-/** The data needed to draw a row. */
+/** The data needed to draw a row of a sequence chart. */
 interface Chart
   extends
     SequenceLayout,

@@ -97,7 +97,7 @@ export function wordTrace(
   ];
   const lines = chart?.lines ?? stepList(trace, options, reasons);
   const start = [...inputs, ...initialDataLines(trace, reads, options)];
-  // Where every line counts, the mistake takes the place of the empty one.
+  // Where space is tight, the line about the mistake replaces the empty line.
   const isTight = options.stepRowsMax === 1 && explanation.mistake !== undefined;
   return [...start, ...lines, ...(closing.length > 0 && !isTight ? [''] : []), ...closing].join(
     '\n',
@@ -138,10 +138,7 @@ function endLines(trace: Trace, explanation: TraceExplanation, options: TraceTex
   ];
 }
 
-/**
- * The first values of the lists and records that the property read and that the steps change, because steps show only what
- * changes inside. One whose entries start out equal is left out.
- */
+/** The initial values of the lists and records that the property read and that the steps change. The steps show only changes inside them. A value whose entries all start equal is left out. */
 function initialDataLines(trace: Trace, reads: readonly DataRead[], options: TraceTextOptions) {
   const { columns, palette, isBrief = false } = options;
   const { stepRowsMax = isBrief ? briefReadLinesMax : Infinity } = options;
@@ -214,7 +211,7 @@ function inFlightLines(trace: Trace, options: TraceTextOptions) {
   const { columns, unicode, palette, isBrief = false, stepRowsMax = Infinity } = options;
   const end = endOf(trace);
   const keeps = end.model.network.delivery === 'keeps';
-  // Where messages stay, most were sent to everyone, and few matter.
+  // A network that keeps delivered messages holds many broadcasts that don't matter, so a brief text lists none.
   if (keeps && isBrief) return [];
   const received = new Set(keeps ? end.path.map(({ traffic }) => traffic.received?.key) : []);
   const left = end.state.messages.filter(
@@ -225,7 +222,7 @@ function inFlightLines(trace: Trace, options: TraceTextOptions) {
   const named = left.map((message) => {
     const { type, from, to } = message;
     const command = commandText(end.model, message);
-    // A result alone, such as "1", doesn't say what it is.
+    // A server's result alone, such as "1", would be unclear, so it gets the type of its message.
     const isResult = serverTraits(end.model, from) !== undefined && !command?.startsWith(type);
     if (command !== undefined)
       return { type: `${isResult ? `${type} ` : ''}"${command}"`, from, to };
@@ -288,7 +285,7 @@ function readLines(
   const glyphs = glyphsFor(options.unicode);
   const states = [trace.start, ...trace.steps.map(({ state }) => state)];
   const shown = states.slice(hasTrait(property, 'readsStep') ? -2 : -1);
-  // The list of the messages in flight lacks only their fields.
+  // The list of messages in flight omits fields, so it shows all that a property read only if no message has fields.
   const hasFields = ({ type, from, to, ...fields }: Envelope) => Object.keys(fields).length > 0;
   const isListed = !shown.some(({ messages }) => messages.some(hasFields));
   const reads = asked.filter(

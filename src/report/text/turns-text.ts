@@ -5,7 +5,7 @@ import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { capitalized, counted, onOneLine, wrap, type TextOptions } from '../text-layout.ts';
 
-/** The searches that take turns, in a sentence. */
+/** How a sentence names each of the searches that take turns. */
 const searchWords: Readonly<Record<SearchName, string>> = {
   plain: 'the plain search',
   symbolic: 'the symbolic search',
@@ -20,7 +20,7 @@ const searchWords: Readonly<Record<SearchName, string>> = {
   zones: 'zones',
 };
 
-/** What a result and its JSON form have in common. */
+/** The fields that say which search decided what. Both a result and its JSON form have them. */
 interface Turns {
   readonly searches?: readonly SearchReport[];
   readonly properties: readonly Pick<PropertyResult, 'name' | 'kind'>[];
@@ -46,7 +46,7 @@ export function turnLines(
 /** Why the covering search wasn't used, or not for all that it could otherwise decide. */
 export function unsuitedText({ searches, model, growth }: ExplainedCheck): string | undefined {
   const covering = searches?.find(({ name }) => name === 'covering');
-  // Without turns, the reason matters only if messages have piled up.
+  // If only one search ran, the reason matters only when messages have piled up.
   const hasGrowingMessages = growth.some(({ what }) => what.startsWith('messages to '));
   const reason = covering?.unsuited ?? (hasGrowingMessages ? whyMessagesHinder(model) : undefined);
   const part = (covering?.decided.length ?? 0) === 0 ? '' : ' to all properties';

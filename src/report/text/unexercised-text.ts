@@ -3,11 +3,11 @@ import type { CoverageItem } from '../../searches/exercised-parts.ts';
 import { onOneLine } from '../text-layout.ts';
 
 interface NeverOptions {
-  /** How many things are named; the rest is counted. */
+  /** The maximum number of unexercised parts to name. The rest is counted. */
   readonly namedMax?: number;
-  /** Where the rest is listed. */
+  /** The text that tells the reader where to find the remaining parts. */
   readonly whereRest?: string;
-  /** By default, all that are worth telling. */
+  /** The parts to name. By default, the `unexercised` parts of the result. */
   readonly parts?: readonly CoverageItem[];
 }
 

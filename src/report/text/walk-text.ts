@@ -32,7 +32,7 @@ export interface WalkTextOptions extends TextOptions {
 /** How many errors of a single machine are named. The rest is counted. */
 const findingsMax = 5;
 
-/** Words random walks as `walkText` does. */
+/** Writes the report of random walks that are already explained. The public `walkText` calls it. */
 export function wordWalks(result: ExplainedWalks, options: WalkTextOptions): string {
   const sections = [
     headLines(result, options),

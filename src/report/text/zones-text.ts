@@ -1,7 +1,7 @@
 import type { SearchResult } from '../../engine/verdict/verdict.ts';
 import { onOneLine } from '../text-layout.ts';
 
-/** What a result and its JSON form have in common. */
+/** The fields that the texts about the zone search need. Both a result and its JSON form have them. */
 interface Zoned extends Pick<SearchResult, 'zones'> {
   readonly model: Pick<SearchResult['model'], 'time'>;
   readonly verdict: string;
@@ -39,7 +39,7 @@ function extentText({ time }: Zoned['model'], { counters }: NonNullable<Zoned['z
   return ` ${onOneLine(parts.join(' and ') || 'in all states')}`;
 }
 
-/** What zones have proved if the verdict doesn't say so, and why they have proved no more. No sentences beside a violation. */
+/** Sentences on what the zone search has proved beyond the verdict, and why it couldn't prove more. Empty if there is a violation. */
 export function zoneTexts(result: Zoned): readonly string[] {
   const { zones, model, verdict } = result;
   if (zones === undefined || verdict === 'violated' || provedText(result) !== undefined) return [];

@@ -22,11 +22,11 @@ import { conditionOf, guardOfStay, rulesOf, type DrawnStep } from './step-guards
 /** An automaton in the form of a flat chart. */
 export interface Automaton {
   readonly outline: ChartOutline;
-  /** For which model it was computed, and whether it may lack steps. */
+  /** Says for which model the automaton was computed, and whether it may lack steps. */
   readonly caption: string;
 }
 
-/** What a caption says if the automaton has such an effect. */
+/** The sentence that a caption gets if the automaton has an effect in parentheses. */
 export const parenthesesNote = 'An effect in parentheses occurs only in some of the steps.';
 
 /** With more states than this, compound states are drawn as one, so that the picture fits a slide. */
@@ -88,7 +88,7 @@ export function automatonOf(
   );
   const arrows = arrowsOf(moves, chart)
     .map((arrow) => ({ ...arrow, source: idOf(arrow.source), targets: arrow.targets.map(idOf) }))
-    // The layout follows the first arrow of a state that leads on, which must not be a detour.
+    // The layout follows the first forward arrow of each state, so the arrows of the main path must come first.
     .sort((one, other) => Number(!isOn(mainPath, one)) - Number(!isOn(mainPath, other)));
   const notes = [
     arrows.some(({ effects }) => effects.some((one) => /^(?:send )?\(/.test(one))) &&
@@ -137,7 +137,7 @@ function isOn(path: readonly string[], { targets }: DrawnArrow): boolean {
   return targets.some((target) => path.includes(target));
 }
 
-/** The dot shows only one start, and no messages. */
+/** A note on the initial state, for what the initial dot can't show: other initial states, and messages sent at the start. */
 function startNote(path: string, starts: readonly RoleStep[]): string | null {
   const own = starts.filter(({ to }) => to === path);
   const sent = effectsIn(own.map((step) => step.sent));
@@ -174,7 +174,7 @@ function scopeText({ model, distinctStates, complete, isExplored }: ExploredStep
   return `Steps read "received / sent". From all ${states} of ${name}${complete ? '' : ', within its bounds'}.`;
 }
 
-/** The steps that begin in a state to which these steps lead from a start. */
+/** Keeps the steps whose source state is reachable from an initial state, using only the given steps. */
 function reachable(steps: readonly RoleStep[]): readonly RoleStep[] {
   const states = new Set([
     down,
@@ -186,7 +186,7 @@ function reachable(steps: readonly RoleStep[]): readonly RoleStep[] {
   return steps.filter(({ from }) => states.has(from));
 }
 
-/** Closes compound states until the picture is small. */
+/** Collapses compound states until the automaton has few enough states. */
 function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): readonly DrawnStep[] {
   const containers = chart.states
     .filter(({ path, kind }) => path !== '' && (kind === 'compound' || kind === 'parallel'))
@@ -209,13 +209,13 @@ function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): reado
       isFromInside: step.isFromInside === true || close(step.from) !== step.from,
       to: close(step.to),
     }));
-    // A state around most of the chart stays open.
+    // A compound state that contains most of the chart isn't collapsed.
     if (2 * countOf(closed) > statesMax) drawn = closed;
   }
   return drawn;
 }
 
-/** How much the inside of a compound state tells: 0 if no step leaves it, and most if it sends messages on the main path. */
+/** How informative the inside of a compound state is: 0 if no step leaves the state, and highest if it sends messages on the main path. */
 function interestIn(
   path: string,
   steps: readonly RoleStep[],
@@ -289,7 +289,7 @@ function arrowsOf(steps: readonly DrawnStep[], chart: ChartOutline): readonly Dr
   const hasOneState = steps.every(({ from, to }) => from === to || from === down);
   const placeOf = ({ transitions }: RoleStep) =>
     chart.arrows.findIndex(({ name }) => name === transitions[0]);
-  // The guards of one state read as alternatives, so they keep the order of the chart.
+  // If the role has only one state, its guards read as alternatives, so they keep the order of the chart.
   const ordered = hasOneState
     ? steps.toSorted((one, other) => placeOf(one) - placeOf(other))
     : steps;

@@ -1,6 +1,6 @@
 import type { ChartOutline, OutlineArrow } from '../../../engine/statechart/chart-outline.ts';
 
-/** The name of the layout of a brief chart, by that of the whole one. */
+/** The name of a chart's brief layout, derived from the name of its full layout. */
 export function briefName(name: string): string {
   return `${name}-brief`;
 }
@@ -56,7 +56,7 @@ export function briefOutline(outline: ChartOutline): ChartOutline {
   };
 }
 
-/** A process that restarts often decides in its first state where to continue. Usually, it begins in the last choice. */
+/** Removes an initial state that is left immediately, such as one that decides where to resume after a restart. The target of its last `always` transition becomes the initial state. */
 function withoutTransientStart({ id, states, arrows }: ChartOutline): ChartOutline {
   const first = states[0]?.initial;
   const own = arrows.filter(({ source }) => source === first);

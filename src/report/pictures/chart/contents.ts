@@ -16,7 +16,7 @@ import {
   type Notes,
 } from './labels.ts';
 
-/** A line of text in its place, in units of the picture. */
+/** A line of text with its position, in units of the picture. */
 export interface PlacedLine extends Line {
   /** The horizontal position at which the line starts. */
   readonly x: number;
@@ -26,7 +26,7 @@ export interface PlacedLine extends Line {
   readonly width: number;
 }
 
-/** A tag in its place. */
+/** A tag of a state, with its position. */
 export interface PlacedTag {
   /** The name of the tag. */
   readonly text: string;
@@ -34,13 +34,13 @@ export interface PlacedTag {
   readonly box: Box;
 }
 
-/** What a line, or a row of tags, takes from top to bottom. */
+/** The height of a line of text, or of a row of tags. */
 const lineHeight = 17;
 
 const tagPadding = 6;
 const tagGap = 5;
 
-/** Lines below each other. */
+/** Positions lines of text below each other, starting at `top`. */
 function placedLines(lines: readonly Line[], x: number, top: number): readonly PlacedLine[] {
   return lines.map((line, index) => ({
     ...line,
@@ -75,7 +75,7 @@ export function tagText({ box }: PlacedTag): { readonly x: number; readonly y: n
   return { x: box.x + tagPadding, y: box.y + baseline(lineHeight, faces.tag) };
 }
 
-/** What stands in a box, relative to its upper left corner, and the room that it takes. */
+/** The text and tags in a box, positioned relative to its upper left corner, and their total size. */
 export interface Content {
   /** The width that the content needs. */
   readonly width: number;
@@ -85,7 +85,7 @@ export interface Content {
   readonly lines: readonly PlacedLine[];
   /** The tags of a state. */
   readonly tags: readonly PlacedTag[];
-  /** How far down lines divide the box. */
+  /** The vertical positions of the horizontal lines that divide the box. */
   readonly rules: readonly number[];
 }
 
@@ -94,11 +94,11 @@ const padding = { x: 14, y: 8 };
 /** A state with a name and one more line is as high as one with only a name. */
 const stateHeightMin = 50;
 
-/** Between the two outlines of a final state. */
+/** The distance between the two outlines of a final state. */
 export const rimWidth = 5;
 const gap = 5;
 
-/** Of the further lines of a transition inside a state. */
+/** The indent of the continuation lines of a transition that is written inside a state. */
 const indent = 14;
 
 /**
@@ -119,7 +119,7 @@ export function stateContent(
     note === undefined ? [] : [{ runs: [{ text: note, face: 'note' }] }];
   const said = below(tagsBottom, [...descriptionLines(state), ...notedLines]);
   const happenings = happeningLines(state, all, notes);
-  // A few words stand below the name. More are a list of their own.
+  // One or two lines go directly below the state's name. More lines, or a transition, form a separate list.
   const isList = happenings.length > 2 || happenings.some(({ arrow }) => arrow !== undefined);
   const rule = said.bottom + gap;
   const last = below(isList ? rule + gap : said.bottom, happenings);
@@ -148,7 +148,7 @@ export function stateContent(
   return contentAt(content, { x: 0, y: (height - used) / 2 });
 }
 
-/** A square without words. */
+/** The content of a square box without text. */
 export function emptyContent(size: number): Content {
   return { width: size, height: size, lines: [], tags: [], rules: [] };
 }
@@ -184,7 +184,7 @@ export function labelAt(label: Content, corner: Point, align: number, gap: numbe
   return contentAt({ ...label, lines, height: label.height + gap }, corner);
 }
 
-/** The same content when the corner of its box is at this place. */
+/** Moves the content of a box so that the box's upper left corner is at a point. */
 export function contentAt({ lines, tags, rules, ...size }: Content, { x, y }: Point): Content {
   return {
     ...size,

@@ -55,7 +55,7 @@ export function chartDot(
   ].join('\n');
 }
 
-/** The overlay of a chart as its author wrote it. */
+/** The empty overlay, for a chart that is drawn without counts or marks. */
 const nothingCounted = { notes: noNotes, marks: {} };
 
 type Names = (path: string) => string;
@@ -84,7 +84,7 @@ function stateLines(state: OutlineState, outline: NotedOutline, names: Names): r
   ];
 }
 
-/** The arrow from the point in which a state begins, or from a history state. */
+/** The DOT lines for the arrow to a state's initial child, or from a history state to its default. */
 function startLines(state: OutlineState, outline: ChartOutline, names: Names): readonly string[] {
   if (state.initial === null) return [];
   const ends = { from: state.path, to: state.initial };
@@ -108,7 +108,7 @@ function edgeLine(
   const isCluster = (path: string) =>
     outline.states.some((state) => state.path === path && isContainer(state));
   const isWithin = (inner: string, outer: string) => outer === '' || inner.startsWith(`${outer}.`);
-  // An arrow cannot be cut at a border within which it stays.
+  // Graphviz can't clip an arrow at the border of a cluster that the arrow never leaves.
   const tail = !isStart && isCluster(from) && !isWithin(to, from) && to !== from;
   const head = isCluster(to) && !isWithin(from, to) && to !== from;
   const all = [
@@ -119,7 +119,7 @@ function edgeLine(
   return `s${names(from)} -> s${names(to)}${all.length === 0 ? '' : ` [${all.join(' ')}]`}`;
 }
 
-/** Lines as a label. */
+/** Joins lines of text into a quoted DOT label. */
 function quoted(texts: readonly string[], ending: string): string {
   const lines = texts.map(dotText);
   const isLeft = ending === '\\l' && lines.length > 1;
@@ -195,7 +195,7 @@ function rootLines(root: OutlineState, outline: NotedOutline, idOf: IdOf): reado
   ];
 }
 
-/** The states inside another one, each with those inside it. */
+/** The Mermaid lines for the descendants of a state. */
 function insideLines(state: OutlineState, outline: NotedOutline, idOf: IdOf): readonly string[] {
   const inside = outline.states.filter(({ parent }) => parent === state.path);
   const blocks = inside.map((child) => mermaidStateLines(child, outline, idOf));

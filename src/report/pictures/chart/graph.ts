@@ -10,7 +10,7 @@ import { arrowContent, emptyContent, stateContent, type Content } from './conten
 import { isContainer, isHistory, isWithin, type Notes } from './labels.ts';
 import { flowOf } from './main-path.ts';
 
-/** A line from a state to another, for all arrows between the two. An arrow with several targets has several. */
+/** One drawn line that stands for all arrows from one state to another. An arrow with several targets belongs to several connections. */
 export interface Connection {
   /** The id of its edge in the graph. */
   readonly id: string;
@@ -19,12 +19,12 @@ export interface Connection {
   readonly target: string;
 }
 
-/** The radius of the dot in which a state begins. */
+/** The radius of the dot that marks an initial state. */
 export const dotRadius = 7;
 
 const historySize = 26;
 
-/** Between the words of a state and the states inside it. */
+/** The gap between the text of a compound state and its children. */
 const innerGap = 18;
 
 /** All lines of a chart that have a label. */
@@ -46,12 +46,12 @@ export const connectionsOf = memoize(({ arrows }: ChartOutline): readonly Connec
   return [...connections.values()];
 });
 
-/** What stands in a state of the chart. */
+/** The text and tags to draw in a state of the chart. */
 export function contentOf(outline: ChartOutline, state: OutlineState, notes: Notes): Content {
   return isHistory(state) ? emptyContent(historySize) : stateContent(state, outline.arrows, notes);
 }
 
-/** What stands beside a line: the labels of its arrows, one below the other and equally wide. */
+/** The labels of a connection's arrows. They are equally wide, to be stacked beside its line. */
 export function labelsOf(
   { arrows }: ChartOutline,
   connection: Connection,
@@ -64,14 +64,14 @@ export function labelsOf(
   return labels.map((label) => ({ ...label, width }));
 }
 
-/** The ids of a state and of what belongs to it. */
+/** Makes the ids that a state and its parts have in the layout graph. */
 export const idOf = {
   state: (path: string) => `state ${path}`,
-  /** The dot in which it begins. */
+  /** The id of the state's initial dot. */
   dot: (path: string) => `dot ${path}`,
-  /** The line from there, or from a history state. */
+  /** The id of the line from the initial dot, or from a history state to its default. */
   start: (path: string) => `start ${path}`,
-  /** Where a line ends whose other end is inside the same state. */
+  /** The id of the point where a connection meets a state that contains its other end. */
   mark: (connection: string) => `mark ${connection}`,
 };
 
@@ -80,7 +80,7 @@ export function isLoop({ source, target }: Connection): boolean {
   return source === target;
 }
 
-/** The state of a line that is around the one at its other end; undefined when none is. */
+/** Which end of a connection is an ancestor of the other end. Undefined if neither is. */
 export function outerEnd({ source, target }: Connection): 'source' | 'target' | undefined {
   if (source === target) return undefined;
   if (isWithin(target, source)) return 'source';
@@ -96,9 +96,9 @@ export function leadsBack(outline: ChartOutline, { source, target }: Connection)
   return (places.get(target) ?? 0) < (places.get(source) ?? 0);
 }
 
-/** What a graph is to be laid out in. */
+/** The constraints on the layout of a graph. */
 export interface Room {
-  /** What states need at least, by their paths, besides what their words do. */
+  /** Minimum widths of states, by path, in addition to the width that their text needs. */
   readonly widths: ReadonlyMap<string, number>;
   /** Whether to place nodes by the slower method, which keeps the main path straight. */
   readonly isThorough: boolean;
@@ -123,7 +123,7 @@ interface Around extends Room {
   readonly outline: ChartOutline;
   readonly notes: Notes;
   readonly edges: readonly LayoutEdge[];
-  /** The states that are laid out together with what is inside the states in them. */
+  /** The paths of the states that ELK lays out in one pass with their descendants. */
   readonly open: ReadonlySet<string>;
 }
 
@@ -155,7 +155,7 @@ function nodeOf(state: OutlineState, around: Around): LayoutNode {
     layoutOptions: {
       ...containerOptions(around),
       ...(open.has(state.path) ? openOptions : closedOptions),
-      // Lines from the words of the state start at its top, so everything has to stand below them.
+      // Lines from the state to its own children start at its top, so ELK must not put any child beside their start.
       'elk.separateConnectedComponents': String(
         !marks.some(({ id: mark }) => mark.startsWith(idOf.mark(''))),
       ),
@@ -163,15 +163,14 @@ function nodeOf(state: OutlineState, around: Around): LayoutNode {
       'elk.aspectRatio': hasFewRegions ? String(((around.layerSizeMax ?? 6) - 1) / 4) : '0.2',
       'elk.padding': `[top=${content.height + innerGap},left=18,bottom=18,right=18]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
-      // ELK lays out from left to right and turns the result, but not this pair of a state that is laid out
-      // together with the one around it.
+      // ELK lays out from left to right and rotates the result. It doesn't rotate the minimum size of a state that is laid out together with its parent, so width and height are swapped here.
       'elk.nodeSize.minimum': `(${(isTurned ? size.toReversed() : size).join()})`,
     },
     children: [...marks, ...children],
   };
 }
 
-/** The states whose border a line crosses, each with the one around it. All others are laid out by themselves. */
+/** The states whose border a line crosses, and their parents. ELK lays out every other state separately. */
 function openStates(outline: ChartOutline): ReadonlySet<string> {
   const parents = new Map(outline.states.map(({ path, parent }) => [path, parent]));
   const starts = outline.states.flatMap(({ path, initial }) =>
@@ -200,7 +199,7 @@ export function sizeOf(labels: readonly Content[]) {
   return { width: labels[0]?.width ?? 0, height };
 }
 
-/** What a box needs so that the heads of its arrows stand apart: lines come in on one side and leave on the other. */
+/** The width that a box needs to keep the ends of its edges apart. Edges enter on one side and leave on the other. */
 function roomForEnds(id: string, edges: readonly LayoutEdge[]): number {
   const above = edges.filter(({ targets }) => targets.includes(id)).length;
   const below = edges.filter(({ sources }) => sources.includes(id)).length;
@@ -303,7 +302,7 @@ export interface LayoutLabel {
   readonly layoutOptions: LayoutOptions;
 }
 
-/** The way of an edge. */
+/** The route of an edge, as ELK returns it. */
 export interface LayoutSection {
   readonly id: string;
   readonly startPoint: Point;
@@ -313,10 +312,7 @@ export interface LayoutSection {
 
 type LayoutOptions = Record<string, string>;
 
-/**
- * What lays a graph out. It is an argument, since ELK is large and no part of the checker: a
- * command brings it along, and a page in a browser gets layouts that were made before.
- */
+/** A function that lays out a graph with ELK. It is passed in because ELK is large: commands load it, and web pages get precomputed layouts. */
 export type LayoutEngine = (graph: LayoutNode) => Promise<LayoutNode>;
 
 /** Options of a node that has others inside. */
@@ -331,7 +327,7 @@ function containerOptions({ isThorough, isSideways = false, layerSizeMax }: Room
     }),
     'elk.layered.nodePlacement.strategy': isThorough ? 'NETWORK_SIMPLEX' : 'BRANDES_KOEPF',
     'elk.layered.nodePlacement.favorStraightEdges': 'true',
-    // To the right of a vertical line.
+    // This puts labels to the right of vertical lines.
     'elk.layered.edgeLabels.sideSelection': 'ALWAYS_UP',
     'elk.spacing.componentComponent': '24',
     'elk.spacing.nodeNode': '28',
@@ -356,10 +352,10 @@ const straightOptions: LayoutOptions = {
   'elk.layered.priority.shortness': '10',
 };
 
-/** Options of a state that is laid out together with what is inside the states in it. */
+/** ELK's options for a state that is laid out in one pass with its descendants. */
 const openOptions: LayoutOptions = { 'elk.hierarchyHandling': 'INCLUDE_CHILDREN' };
 
-/** Options of a state that is laid out by itself. Only there ELK can keep to the order of the nodes. */
+/** ELK's options for a state that is laid out separately. Only then can ELK keep the order of the nodes. */
 const closedOptions: LayoutOptions = {
   'elk.hierarchyHandling': 'SEPARATE_CHILDREN',
   'elk.layered.considerModelOrder.strategy': 'PREFER_EDGES',
@@ -378,15 +374,12 @@ const labelOptions: LayoutOptions = {
   'elk.edgeLabels.placement': 'CENTER',
 };
 
-/** Options of a mark from which a line starts, before everything else in its state. */
+/** ELK's options for the point where a line from a state to its own child starts. The point goes into the first layer. */
 const markOptions: LayoutOptions = {
   'elk.layered.layering.layerConstraint': 'FIRST',
 };
 
-/**
- * What the chart of a monitor is called among those of a model: by the name of the monitor, or `monitor:lamp`
- * where a role is called `lamp`.
- */
+/** The name of a monitor's chart among the charts of a model: the monitor's name, or `monitor:lamp` if a role is also called `lamp`. */
 export function monitorChart(name: string, { processes }: Pick<Model, 'processes'>): string {
   return processes.some(({ role }) => role === name) ? `monitor:${name}` : name;
 }

@@ -7,29 +7,29 @@ import type {
 import { largest, textWidth, wrapped, type Face } from '../geometry.ts';
 import { counted, onOneLine } from '../../text-layout.ts';
 
-/** What an author wrote is broken into lines that are no wider. */
+/** The width at which descriptions and other free text of a chart are wrapped. */
 export const textWidthMax = 245;
 
 /** A name is broken only if it is wider than this. */
 const nameWidthMax = 330;
 
-/** The width of the actions beside a line, which would push its states apart. */
+/** The maximum width of the actions in an arrow's label. Wider labels would push the states apart. */
 const effectsWidthMax = 150;
 
-/** The width of the words in a state that is wide, as there are others inside. */
+/** The maximum width of the text at the top of a compound state. */
 const headerWidthMax = 480;
 
-/** Whether a state has others inside. */
+/** Whether a state has child states. */
 export function isContainer({ kind }: Pick<OutlineState, 'kind'>): boolean {
   return kind === 'compound' || kind === 'parallel';
 }
 
-/** Whether a state stands for the one inside its neighbours that was active last. */
+/** Whether a state is a history state. */
 export function isHistory({ kind }: Pick<OutlineState, 'kind'>): boolean {
   return kind === 'shallow history' || kind === 'deep history';
 }
 
-/** Whether a chart needs no frame, because nothing belongs to it as a whole but its name. */
+/** Whether a chart can be drawn without a frame, because its root state has nothing to show but its name. */
 export function isBare({ states: [root], arrows }: ChartOutline): boolean {
   if (root?.kind !== 'compound' || happeningLines(root, [], noNotes).length > 0) return false;
   const { path, tags, description } = root;
@@ -37,7 +37,7 @@ export function isBare({ states: [root], arrows }: ChartOutline): boolean {
   return !isEnd && tags.length === 0 && description === null;
 }
 
-/** The first lines of a state: its name and, where it shows nowhere else, what it is. */
+/** The first lines of a state: its name, and its kind if the drawing doesn't show the kind otherwise. */
 export function nameLines({
   path,
   key,
@@ -64,7 +64,7 @@ export function nameLines({
   return [...lines.slice(0, -1), { runs: [...last, run('word', '  ∥ parallel')] }];
 }
 
-/** What the author says of a state. */
+/** The `description` of a state, as wrapped lines. */
 export function descriptionLines({
   description,
 }: Pick<OutlineState, 'description'>): readonly Line[] {
@@ -104,7 +104,7 @@ function actorLines(word: string, { name, chart }: OutlineActor): readonly Line[
   return headedLines(`${word}machine `, name).map((line) => ({ ...line, subchart }));
 }
 
-/** A text behind a word that says what it is. */
+/** The lines of a text that follows a keyword, such as `entry`. */
 function headedLines(word: string, text: string): readonly Line[] {
   const [first, ...rest] = linesOf('plain', text, word);
   const behind = first?.runs[0]?.text.slice(word.length) ?? '';
@@ -113,29 +113,29 @@ function headedLines(word: string, text: string): readonly Line[] {
 
 /** An arrow as it is drawn. */
 export interface DrawnArrow extends OutlineArrow {
-  /** Where it leads, if no line shows it: to the start of its own state, or out of the picture. */
+  /** The text that names the arrow's target if no line is drawn, as when it restarts its own state or leaves the picture. */
   readonly leadsTo?: string;
-  /** Its place among its alternatives in the whole chart, of which a picture may show only some. */
+  /** The arrow's position among its alternatives in the whole chart. A picture may show only some of them. */
   readonly choice?: ArrowChoice;
-  /** Where it starts and ends, if that is inside a closed state: `from charging`. */
+  /** The arrow's real source and target, if they are inside a collapsed state: `from charging`. */
   readonly via?: readonly string[];
 }
 
-/** How an arrow is chosen among those that wait for the same. */
+/** How an arrow is chosen among the arrows of its state that have the same trigger. */
 export interface ArrowChoice {
-  /** From 1; 0 if the order needs no number. */
+  /** The position in which the arrow is tried, from 1. It is 0 if the label needs no number. */
   readonly place: number;
-  /** With its brackets; empty if there is none. */
+  /** The guard in square brackets. Empty if the arrow has none. */
   readonly guard: string;
 }
 
 /** A state as it is drawn. */
 export interface DrawnState extends OutlineState {
-  /** Of a closed state, whose inside has a picture of its own: the keys of its children. */
+  /** For a collapsed state, whose inside has its own picture: the keys of its children. */
   readonly hides?: readonly string[];
-  /** Of a closed state: the events that it handles inside, and that no arrow out of it names. */
+  /** For a collapsed state: the events that it handles inside, and that none of its outgoing arrows names. */
   readonly handles?: readonly string[];
-  /** Of a box that is no state, but stands for several that have the same arrow: their names. */
+  /** For a box that stands for several states with the same outgoing arrow: the names of these states. */
   readonly lists?: readonly string[];
 }
 
@@ -147,7 +147,7 @@ export interface DrawnOutline extends ChartOutline {
   readonly main?: ReadonlySet<string>;
 }
 
-/** What was counted, by the path of a state or the name of an arrow. */
+/** Annotations such as coverage counts, by the path of a state or the name of an arrow. */
 export type Notes = ReadonlyMap<string, string>;
 
 /** No notes. */
@@ -195,7 +195,7 @@ function effectLines(effects: readonly string[], isNarrow: boolean): readonly Li
   return joinedLines(each, effectsWidthMax);
 }
 
-/** The lines with as few breaks as there is room for. */
+/** Joins consecutive lines as far as they fit into a width. */
 export function joinedLines(lines: readonly Line[], width: number): readonly Line[] {
   const found: Line[] = [];
   for (const line of lines) {
@@ -210,7 +210,7 @@ export function joinedLines(lines: readonly Line[], width: number): readonly Lin
 function withGuard(head: readonly LabelPiece[], guard: string, isNarrow: boolean): readonly Line[] {
   if (guard === '') return [{ runs: head }];
   const [line = '', ...more] = linesOf('guard', guard).map(({ runs }) => runs[0]?.text ?? '');
-  // A short guard stands behind what it guards.
+  // A short guard goes on the same line as its trigger.
   if (!isNarrow && more.length === 0 && line.length <= shortGuard) {
     return [{ runs: [...head, run('guard', ` ${line}`)] }];
   }
@@ -228,10 +228,7 @@ function withTarget(lines: readonly Line[], leadsTo: string | undefined): readon
   return isShort ? [...lines.slice(0, -1), joint] : [...lines, ...target];
 }
 
-/**
- * The state that an arrow also leaves and enters, although its line looks like any other: that in which it starts if it
- * leads inside, or the whole machine.
- */
+/** The state that a transition with `reenter` exits and enters again, where its line doesn't show that: its source if it leads to a descendant, or the whole machine. */
 function enteredAgain({ source, targets, reenters }: OutlineArrow): readonly string[] {
   if (!reenters) return [];
   if (source !== '' && targets.includes('')) return [''];
@@ -242,16 +239,12 @@ function keyOf(path: string): string {
   return path === '' ? 'the machine' : path.slice(path.lastIndexOf('.') + 1);
 }
 
-/** Whether a state is inside another, by their paths. */
+/** Whether the state at `path` is inside the state at `around`. */
 export function isWithin(path: string, around: string): boolean {
   return around === '' || path.startsWith(`${around}.`);
 }
 
-/**
- * How an arrow is chosen among those of its state that wait for the same. Without a guard, it says `[else]` for what is left
- * when the guards before it are false, and `[never]` after an arrow that is always taken. A guard and its `[else]` need no
- * numbers.
- */
+/** The number and guard that tell an arrow from the others of its state with the same trigger. An arrow without a guard gets `[else]` after guarded arrows, and `[never]` after an arrow that is always taken. A single guard and its `[else]` need no numbers. */
 export function choiceAmong(all: readonly OutlineArrow[], arrow: OutlineArrow): ArrowChoice {
   const { name, source, kind, trigger, guard } = arrow;
   const rivals = all.filter(
@@ -302,11 +295,11 @@ function run(face: FaceName, text: string): LabelPiece {
   return { face, text };
 }
 
-/** How a piece of text of a chart is set. */
+/** The font of each kind of text in a chart. */
 export const faces = {
   /** The name of a state. */
   name: { size: 16, bold: true },
-  /** What an arrow waits for. */
+  /** The trigger of an arrow, such as an event or a delay. */
   trigger: { size: 13, isMono: true },
   guard: { size: 13, isMono: true },
   /** The actions of an arrow, and its place among its alternatives. */
@@ -317,14 +310,14 @@ export const faces = {
   /** A word that is the same in every chart, such as `entry`. */
   word: { size: 13 },
   tag: { size: 13 },
-  /** What was counted. */
+  /** An annotation, such as a coverage count. */
   note: { size: 13 },
 } as const satisfies Readonly<Record<string, Face>>;
 
-/** The name of a way to set text. */
+/** The name of a text style in {@link faces}. */
 export type FaceName = keyof typeof faces;
 
-/** A piece of text before it has a place. */
+/** A piece of text with its style, but without a position. */
 export interface LabelPiece {
   /** The words of the piece. */
   readonly text: string;
@@ -336,13 +329,13 @@ export interface LabelPiece {
 export interface Line {
   /** The pieces, from left to right. */
   readonly runs: readonly LabelPiece[];
-  /** The arrow of which the line is all that is drawn: one that changes no state. */
+  /** The name of the arrow, if this line of text is drawn instead of an arrow that changes no state. */
   readonly arrow?: string;
-  /** The chart of which the line is all that is drawn here. */
+  /** The subchart that this line of text stands for. */
   readonly subchart?: Subchart;
 }
 
-/** What has a picture of its own: a machine that a chart runs, or the inside of a closed state. */
+/** A part of a chart that has its own picture: a machine that the chart runs, or the inside of a closed state. */
 export interface Subchart {
   /** Whether it is a machine that the chart runs, or a closed state. */
   readonly kind: 'actor' | 'state';
@@ -355,7 +348,7 @@ export function lineWidth({ runs }: Line): number {
   return runs.reduce((width, { text, face }) => width + textWidth(text, faces[face]), 0);
 }
 
-/** A chart with what was counted in it. */
+/** A chart with its annotations, such as coverage counts. */
 export interface NotedOutline extends ChartOutline {
   readonly notes: Notes;
 }

@@ -57,27 +57,27 @@ export interface ChartLayout {
   readonly isShortened: boolean;
 }
 
-/** A state in its place. */
+/** A state with its position and size. */
 export interface PlacedState extends Pick<OutlineState, 'path' | 'key' | 'kind'> {
   /** The frame of the state. */
   readonly box: Box;
   /** The name of the state, and the text below it. */
   readonly content: Content;
-  /** How far down its words end and the states inside it begin; undefined when there are none. */
+  /** The vertical position at which the state's text ends and its children begin. Undefined if it has no children. */
   readonly header: number | undefined;
-  /** Whether it is active together with its neighbors. */
+  /** Whether the state is a region of a parallel state. */
   readonly isRegion: boolean;
   /** Whether it is the whole chart and needs no frame. */
   readonly isBare: boolean;
   /** Whether its inside has a picture of its own. */
   readonly isClosed?: true;
-  /** Whether it is no state, but lists those from which its arrows start. */
+  /** Whether this box isn't a state, but a list of the states from which its arrows start. */
   readonly isList?: true;
 }
 
-/** The way into a state that has others inside. */
+/** The line to the initial child of a compound state, or from a history state to its default. */
 export interface PlacedStart {
-  /** The state that begins so; or the history state, which leads here at first. */
+  /** The path of the compound state, or of the history state. */
   readonly path: string;
   /** The middle of the dot; a history state has none. */
   readonly dot: Point | undefined;
@@ -85,7 +85,7 @@ export interface PlacedStart {
   readonly points: readonly Point[];
 }
 
-/** An arrow in its place: one for each state to which it leads. */
+/** An arrow with its route and label. An arrow with several targets is placed once for each target. */
 export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'source'> {
   /** The path of the state at which the arrow ends. */
   readonly target: string;
@@ -122,16 +122,16 @@ export async function chartLayout(
   return { ...layout, isShortened };
 }
 
-/** A larger chart is laid out once, and by a faster method. */
+/** A chart whose `rowsPassed` exceeds this is laid out only once, and by a faster method. */
 const thoroughRowsMax = 600;
 
 const detailedRowsMax = { page: 60, pane: thoroughRowsMax };
 
-/** What a layout is made with. */
+/** The engine, the annotations and the maximum width for a layout. */
 export interface LayoutSetting {
   readonly engine: LayoutEngine;
   readonly notes: Notes;
-  /** Left out, the picture scrolls. */
+  /** The maximum width of the picture. Without it, the picture can have any width, and scrolls. */
   readonly widthMax?: number;
 }
 
@@ -148,10 +148,10 @@ export async function chooseLayout(
   const placement = rowPlacement(drawn, notes, Math.min(widthMax, rowWidthMax));
   const row = placement && read(placement, drawn, notes).layout;
   const isPlainRow = row !== undefined && countCrossedArrows(row) === 0;
-  // ELK would neither untangle nor shorten it.
+  // ELK's layout would have neither fewer crossings nor less height than this row.
   if (isPlainRow && (row.height <= rowHeightMax || widthMax === Infinity)) return row;
   const column = await columnLayout(drawn, setting.engine, notes, widthMax);
-  // With many states, crossings make a maze of a row, whose lines run in all directions.
+  // With many states, a row layout with crossings is hard to follow, because its lines run in all directions.
   const isMaze = !isPlainRow && drawn.states.length > mazeStatesMin && column.width <= widthMax;
   if (row === undefined || isMaze) return column;
   return layoutCost(row, widthMax) <= layoutCost(column, widthMax) ? row : column;
@@ -226,12 +226,12 @@ export async function columnLayout(
   for (const layerSizeMax of layerSizesMax) {
     if (best.layout.width <= widthMax || drawn.states.length > narrowedStatesMax) break;
     const narrower = await arrange({ isThorough, layerSizeMax });
-    // The width may be that of the lines, which only get longer with more layers.
+    // If the layout got wider, its width comes from the lines, and more layers would only make them longer.
     if (narrower.layout.width > best.layout.width * 1.05) break;
     if (narrower.cost < best.cost) best = narrower;
   }
   if (best.layout.width > widthMax) return best.layout;
-  // ELK fails on a few graphs with fixed ends. Their path is then less straight.
+  // ELK fails on a few graphs with fixed ports. These keep the layout whose main path is less straight.
   const straight = await arrange({ ...best.room, isThorough }, best.placed).catch(() => best);
   return !mustFit || straight.cost <= best.cost + 1.5 * crossingCost
     ? straight.layout
@@ -249,13 +249,13 @@ function isFan(drawn: DrawnOutline, { width, height }: ChartLayout): boolean {
 /** How many states or labels may stand side by side, for each further attempt. */
 const layerSizesMax = [4, 3, 2];
 
-/** A layout with more isn't worth improving. */
+/** A layout with more crossings than this isn't worth improving. */
 const hopelessCrossings = 8;
 
-/** With more states, the lines that pass so many layers take minutes. */
+/** Charts with more states aren't narrowed by adding layers, because routing lines through so many layers takes minutes. */
 const narrowedStatesMax = 60;
 
-/** After so many attempts a line may run behind the words of a state. */
+/** The maximum number of attempts to widen states. After that, a line may run behind the text of a state. */
 const attemptsMax = 4;
 
 interface Reading {
@@ -264,7 +264,7 @@ interface Reading {
   readonly cramped: ReadonlyMap<string, number>;
 }
 
-/** Reads from ELK's graph where everything is. */
+/** Reads the positions of all boxes and lines from the graph that ELK has laid out. */
 function placementOf(placed: LayoutNode, outline: ChartOutline, notes: Notes): Placement {
   const boxes = new Map(descendantsOf(placed).map((node) => [node.id, boxOf(node)]));
   const connections = new Map(connectionsOf(outline).map((one) => [one.id, one]));
@@ -274,7 +274,7 @@ function placementOf(placed: LayoutNode, outline: ChartOutline, notes: Notes): P
     const connection = connections.get(id);
     const outer = connection && outerEnd(connection);
     const state = outer && outline.states.find(({ path }) => path === connection[outer]);
-    // A line from the state around its other end begins below the words of that state.
+    // A line from a state to its own descendant begins below the text of that state.
     if (state !== undefined)
       points[0]!.y = boxes.get(idOf.state(state.path))!.y + contentOf(outline, state, notes).height;
     if (connection !== undefined && leadsBack(outline, connection)) points.reverse();
@@ -285,7 +285,7 @@ function placementOf(placed: LayoutNode, outline: ChartOutline, notes: Notes): P
   return { width: Math.ceil(width), height: Math.ceil(height), boxes, routes: new Map(routes) };
 }
 
-/** Puts the words of a chart in their places. */
+/** Completes a layout from the positions of its boxes and lines, by positioning the text of each state and arrow. */
 function read(placement: Placement, outline: DrawnOutline, notes: Notes): Reading {
   const { width, height, boxes, routes } = placement;
   const starts = outline.states
@@ -373,11 +373,11 @@ function missing(what: string): never {
 
 const clearance = 4;
 
-/** A place for the words at the top of a state. */
+/** The position of the text at the top of a compound state. */
 export interface HeaderShift {
-  /** How far they move to the right. */
+  /** How far the text moves to the right. */
   readonly shift: number;
-  /** 0; or, when there is no free place, how wide the state should rather be. */
+  /** The width that the state needs if its text has no free place. Otherwise 0. */
   readonly needed: number;
 }
 
@@ -408,7 +408,7 @@ export function headerPlace(
 
 type Interval = readonly [from: number, to: number];
 
-/** From where to where the pieces of a line within the band reach from left to right. */
+/** The horizontal intervals in which a line crosses the band at the top of a state. */
 function crossingsOf(band: Box, way: readonly Point[]): readonly Interval[] {
   return way.slice(1).flatMap((to, index): Interval[] => {
     const from = way[index] as Point;
@@ -425,7 +425,7 @@ function crossingsOf(band: Box, way: readonly Point[]): readonly Interval[] {
  */
 export const chartName = memoize((outline: ChartOutline): string => {
   const text = JSON.stringify(outline);
-  // Two names of the two halves: of the many charts of one id no two are taken for each other.
+  // Each half of the text gets its own checksum, which makes a collision between charts with the same id unlikely.
   const half = text.length >> 1;
   const id = outline.id.replace(/[^\w-]/g, '_');
   return `${id}-${checkDigits(text.slice(0, half))}-${checkDigits(text.slice(half))}`;
@@ -464,7 +464,7 @@ export function isDrawable(outline: ChartOutline): boolean {
 export function requireDrawable(outline: ChartOutline): void {
   const excess = excessText(outline);
   const paths = outline.states.map(({ path }) => path);
-  // The inside of a state has only some of the states.
+  // Only a whole chart is validated, because the outline of one state's inside lacks some states of the main path.
   const unknown =
     paths[0] === '' ? outline.mainPath?.find((one) => !paths.includes(one)) : undefined;
   if (unknown !== undefined) {
@@ -498,7 +498,7 @@ export function rowsPassed(outline: ChartOutline): number {
     })
     .sort((one, other) => one.from - other.from);
   const rows = outline.states.map(() => 0);
-  // Whatever leads to a state stands earlier: its row is known when its arrows are looked at.
+  // The sources of arrows come in order, so a state's row is final before its own arrows are visited.
   for (const { from, to } of arrows) {
     rows[to] = Math.max(rows[to] as number, (rows[from] as number) + 1);
   }

@@ -6,23 +6,23 @@ import type {
 } from '../../../engine/statechart/chart-outline.ts';
 import { isContainer, isWithin, type DrawnState } from './labels.ts';
 
-/** How a chart reads from its start to its end. */
+/** The reading order of a chart's states, and its main path. */
 export interface Flow {
   /** The place of each state, by path. An arrow leads to a later state, unless it closes a cycle. */
   readonly places: ReadonlyMap<string, number>;
-  /** The states and arrows to draw in a straight line: in each state, the way to its end or to its farthest state. */
+  /** The states and arrows to draw in a straight line: in each compound state, the path to its final or farthest child. */
   readonly straight: ReadonlySet<string>;
   /** The paths of the states and the names of the arrows on the main path. Empty unless the chart declares one, or has only one way forward. */
   readonly main: ReadonlySet<string>;
 }
 
-/** An arrow as one between two children of the innermost state around both of its ends. */
+/** An arrow, lifted to the two children of the innermost state that contains both of its ends. */
 interface Link {
   readonly arrow: OutlineArrow;
   readonly target: string;
   readonly from: string;
   readonly to: string;
-  /** How unusual it is. */
+  /** How unusual the arrow is. See {@link ranksIn}. */
   readonly rank: number;
 }
 
@@ -44,15 +44,15 @@ class FlowFinder {
   };
   readonly #children = new Map<string | null, OutlineState[]>();
   readonly #parents: ReadonlyMap<string, string | null>;
-  /** By the child in which they start. */
+  /** The links, by the path of the child in which they start. */
   readonly #links = new Map<string, Link[]>();
-  /** By the child in which they end. */
+  /** The links, by the path of the child in which they end. */
   readonly #entries = new Map<string, Link[]>();
 
   readonly #named: readonly string[];
   /** The arrows from a state to one inside it. */
   readonly #inward: readonly OutlineArrow[];
-  /** Whether the way through some state on the path was one of several. */
+  /** Whether the main path had to be chosen among several paths in some state. */
   #hasGuessed = false;
 
   constructor(outline: ChartOutline) {
@@ -135,7 +135,7 @@ class FlowFinder {
     }
   }
 
-  /** Whether every other arrow from the stops of a way leads back, and the way itself doesn't look like a failure. */
+  /** Whether a path is the only way forward: every other arrow from its states leads back, and the path doesn't look like a failure. */
   #isOnlyWay({ path }: OutlineState, stops: readonly string[], way: readonly Link[]): boolean {
     const jumps = this.#inward
       .filter(({ source }) => source === path || isWithin(path, source))
@@ -153,7 +153,7 @@ class FlowFinder {
     );
   }
 
-  /** The way among the children of a state: through the named ones or, without any, to an end. */
+  /** The main path among the children of a state. It visits the children that the chart's `mainPath` names or, if there are none, leads to an end. */
   #wayThrough(
     children: readonly OutlineState[],
     first: string,
@@ -178,7 +178,7 @@ class FlowFinder {
     );
   }
 
-  /** Continues a way to the farthest of some states, over the most usual kinds of arrows that lead to any. */
+  /** Extends a path to the farthest of the goals. It uses unusual arrows, such as timeouts, only if no goal is reachable without them. */
   #wayTo(
     passed: readonly string[],
     goals: readonly string[],
@@ -186,7 +186,7 @@ class FlowFinder {
   ): readonly Link[] | undefined {
     const first = passed.at(-1)!;
     const isGoal = new Set(goals);
-    // Of two ends that are equally far, the one with more ways into it is the cancellation.
+    // If two ends are equally far, the end with more incoming arrows is taken to be a cancellation.
     const isRarer = (end: string, other: string) =>
       !this.#links.has(end) &&
       this.#entries.get(end)!.length < (this.#entries.get(other)?.length ?? 0);
@@ -221,10 +221,7 @@ class FlowFinder {
     return undefined;
   }
 
-  /**
-   * Of the links with the same ends as one: the way out of the last named state. Otherwise the way out of the last state
-   * inside, which has passed most of the others.
-   */
+  /** Chooses among the links with the same ends as `link`. It prefers the link out of the last state that `mainPath` names, and otherwise the link out of the last inner state. */
   #bestExit(links: readonly Link[], link: Link): Link {
     const alike = links.filter(({ to }) => to === link.to);
     const named = this.#named.findLast((path) => isWithin(path, link.from));
@@ -256,10 +253,10 @@ class FlowFinder {
   }
 }
 
-/** How a path leads through a state. */
+/** How the main path enters and leaves a state. */
 interface Passage {
   readonly isMain: boolean;
-  /** The target of the arrow by which it enters, and the arrow by which it leaves. */
+  /** The target of the arrow by which the path enters the state. `exit` is the arrow by which the path leaves. */
   readonly entry?: string | undefined;
   readonly exit?: OutlineArrow | undefined;
 }
@@ -282,11 +279,11 @@ function ranksIn({ states, arrows }: ChartOutline): (arrow: OutlineArrow) => num
   };
 }
 
-/** A wrong guess only changes which line is straight, or leaves a chart without a main path. */
+/** Matches names that suggest a failure. A wrong guess only changes which line is straight, or leaves a chart without a main path. */
 const failureName =
   /abort|broken|cancel|compensat|disconnect|error|expire|fail|lost|refute|reject|undo|violat/i;
 
-/** The way from a history state to its default. */
+/** The arrow from a history state to its default target. */
 function defaultArrow(source: string, target: string): OutlineArrow {
   const plain = { trigger: '', guard: null, effects: [], reenters: false, description: null };
   return { ...plain, name: `${source}.target`, kind: 'always', source, targets: [target] };

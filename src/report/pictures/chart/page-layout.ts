@@ -72,10 +72,7 @@ function isClear(layout: ChartLayout, crossingsMax: number): boolean {
   return fits && countCrossedArrows(layout) <= crossingsMax;
 }
 
-/**
- * The chart itself, and then with more and more closed. Parallel states and only children stay open as long as possible,
- * because an overview would show nothing without them.
- */
+/** Overviews of a chart: first the whole chart, then with more and more states collapsed. Parallel states and only children stay open as long as possible, because an overview would show nothing without them. */
 function overviewsOf(outline: DrawnOutline, notes: Notes): DrawnOutline[] {
   const childrenOf = ({ path }: OutlineState) =>
     outline.states.filter(({ parent }) => parent === path);
@@ -102,7 +99,7 @@ function overviewsOf(outline: DrawnOutline, notes: Notes): DrawnOutline[] {
 
 type StaysOpen = (state: OutlineState, parent: OutlineState) => boolean;
 
-/** Writes each arrow to a state around its source into the source. Its line would run up past all states between. */
+/** Replaces each arrow to an ancestor of its source by text in the source. Its line would run back up past all states in between. */
 function withoutReturns(outline: DrawnOutline): DrawnOutline {
   return withoutLines(
     outline,
@@ -110,12 +107,12 @@ function withoutReturns(outline: DrawnOutline): DrawnOutline {
   );
 }
 
-/** Writes more and more arrows of a flat chart into their states, as long as that makes it easier to read. */
+/** Replaces more and more arrows of a flat chart by text in their source states, as long as that makes the chart easier to read. */
 async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<ChartLayout> {
   const { spare, needed } = rankLines(outline);
   const lines = [...spare, ...needed];
   const linked = new Set(lines.flatMap(({ source, target }) => [source, target]));
-  // More lines are a tangle, and take seconds to lay out.
+  // With more lines than this, a chart is unreadable and takes seconds to lay out.
   const linesMax = Math.min(Math.max(2 * linked.size, 14), 80);
   let best: { readonly layout: ChartLayout; readonly cost: number } | undefined;
   const attempt = async (written: readonly Connection[]): Promise<boolean> => {
@@ -141,7 +138,7 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
   return best!.layout;
 }
 
-/** A state with more lines than this has many branches. */
+/** A state with more outgoing lines than this makes a chart too wide. See {@link extraBranches}. */
 const branchesMax = 4;
 
 /** The lines that make a chart wide: of each state with many branches, all but the three that lead on to the most. */
@@ -159,7 +156,7 @@ function extraBranches(outline: DrawnOutline): readonly Connection[] {
     );
 }
 
-/** Takes back one of the written lines into each state that would have none, from the state with the fewest other lines. */
+/** Keeps one incoming line for each state whose incoming lines would all be replaced by text. It keeps the line from the source with the fewest other lines. */
 function withoutOnlyEntries(
   written: readonly Connection[],
   outline: DrawnOutline,
@@ -178,7 +175,7 @@ function withoutOnlyEntries(
   return written.filter((line) => !drawn.includes(line));
 }
 
-/** An arrow without a line is a little worse than a long line with a crossing. */
+/** The cost of writing an arrow as text instead of drawing it: a little more than a long line with a crossing. */
 const writtenLineCost = 450;
 
 /**
@@ -203,7 +200,7 @@ function rankLines(outline: DrawnOutline) {
   const reached = new Set([...starts, ...lines.filter(isStraight).map(({ target }) => target)]);
   for (const path of reached) {
     const branches = linesFrom(path);
-    // Where many branches lead to the steps of a wizard, the lines from step to step matter more.
+    // If a state has a branch to each step of a wizard, the lines from step to step matter more than these branches.
     const steps = branches.flatMap(({ target }) => (target === path ? [] : linesFrom(target)));
     const shortcuts = branches.filter(({ target }) =>
       steps.some((step) => step.target === target && spanOf(step) === 1),

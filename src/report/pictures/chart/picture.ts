@@ -22,21 +22,21 @@ import { rimWidth, tagText, type Content, type PlacedLine } from './contents.ts'
 import { faces, isHistory, isWithin, type Notes, type Subchart } from './labels.ts';
 import type { ChartLayout, PlacedArrow, PlacedStart, PlacedState } from './layout.ts';
 
-/** What is marked in a chart. Nothing of it moves anything: the same layout serves all. */
+/** The highlighted parts of a chart. Marks don't affect positions, so one layout serves for all marks. */
 export interface ChartMarks {
   /** The paths of the states that are active. */
   readonly active?: ReadonlySet<string>;
-  /** The names of the arrows, and the paths of the states, that were gone through. */
+  /** The names of the arrows that were taken, and the paths of the states that were entered. */
   readonly taken?: ReadonlySet<string>;
-  /** Those that were never gone through. */
+  /** The names of the arrows that were never taken, and the paths of the states that were never entered. */
   readonly never?: ReadonlySet<string>;
-  /** Those of the main path. */
+  /** The names of the arrows and the paths of the states on the main path. */
   readonly main?: ReadonlySet<string>;
   /** The paths and names of the parts that get further classes, by class. */
   readonly classes?: Readonly<Record<string, Pick<ReadonlySet<string>, 'has'>>>;
 }
 
-/** What is known of a chart besides what its author wrote. */
+/** Results to draw on top of a chart, such as a trace or coverage counts. */
 export interface ChartOverlay {
   /** Words beside arrows and in states; for `chartLayout`, which makes room for them. */
   readonly notes: Notes;
@@ -88,7 +88,7 @@ export function chartPicture(
     content: [
       ...states.map((state) => stateBox(state, marks, links)),
       ...starts.map((one) => start(one, isMainStart(one))),
-      // All lines lie below all labels. Of arrows that share a line, the one that says most is on top.
+      // All lines are drawn below all labels. If arrows share a line, the arrow with the most important mark is on top.
       ...arrows
         .toSorted((one, other) => rankOf(one, marks) - rankOf(other, marks))
         .map((arrow) => arrowLine(arrow, marks, containers.has(arrow.source))),
@@ -107,7 +107,7 @@ export function chartPicture(
   };
 }
 
-/** What the picture of a chart only names. */
+/** The subcharts that the picture of a chart names but doesn't draw. */
 export function subchartsIn({ states }: Pick<ChartLayout, 'states'>): readonly Subchart[] {
   return states.flatMap(({ content }) => content.lines.flatMap(({ subchart }) => subchart ?? []));
 }
@@ -260,10 +260,10 @@ function stateBox(state: PlacedState, marks: ChartMarks, links: SubchartLinks): 
   return element('g', { class: all, 'data-state': path }, children);
 }
 
-/** Of the corners of a state that has others inside. */
+/** The corner radius of a compound state. */
 const frameRadius = 16;
 
-/** The ground of the words of a state that has others inside. */
+/** The background of the text at the top of a compound state. */
 function band({ box: { x, y, width } }: PlacedState, bottom: number): SvgElement {
   const corner = `a${frameRadius} ${frameRadius} 0 0 1 ${frameRadius}`;
   const top = `${corner} ${-frameRadius} h${numberText(width - 2 * frameRadius)} ${corner} ${frameRadius}`;
@@ -379,7 +379,7 @@ function markOf(part: string, marks: ChartMarks): readonly string[] {
   });
 }
 
-/** What the picture shows, for those who cannot see it. */
+/** Describes the picture of a chart for screen readers. */
 function descriptionOf({ states, arrows }: ChartLayout): string {
   const names = states.slice(1).map(({ path }) => path);
   const ways = arrows.map(
@@ -388,14 +388,14 @@ function descriptionOf({ states, arrows }: ChartLayout): string {
   return `States: ${names.join(', ')}. Arrows: ${ways.join('; ')}.`;
 }
 
-/** Which of a trace is shown in a chart. */
+/** The part of a trace to show in a chart. */
 export interface TraceInChart {
   readonly trace: Trace;
   readonly parts: readonly PartAlong[];
   readonly role: string;
   /** One process of the role; left out, all of them. */
   readonly process?: string | undefined;
-  /** After how many steps; by default after all. */
+  /** The number of steps to show. By default, all. */
   readonly step?: number | undefined;
 }
 
@@ -422,7 +422,7 @@ export function traceInChart(shown: TraceInChart): ChartOverlay {
   };
 }
 
-/** Who takes an arrow, and in which steps; of a single process it need not be said whose they are. */
+/** Notes that say which processes take each arrow, and in which steps. A single process isn't named. */
 function arrowNotes(gone: readonly PartAlong[], ids: readonly string[]): Notes {
   const notes = new Map<string, readonly string[]>();
   for (const { kind, name, process, step } of gone) {
@@ -434,7 +434,7 @@ function arrowNotes(gone: readonly PartAlong[], ids: readonly string[]): Notes {
   return new Map([...notes].map(([name, ways]) => [name, fewOf(ways)]));
 }
 
-/** In a picture there is no room for many. */
+/** The maximum number of items to list in a note of the picture. The rest is counted. */
 const shownMax = 3;
 
 function fewOf(ways: readonly string[]): string {

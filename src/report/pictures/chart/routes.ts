@@ -9,7 +9,7 @@ export interface Wire {
   readonly isMain: boolean;
   /** Whether the first line of the label may stand above the line, and the rest below it. */
   readonly canSplit: boolean;
-  /** What it must not touch, including the boxes at its ends. */
+  /** The boxes that the line must not touch, including those at its ends. */
   readonly solids: readonly Box[];
 }
 
@@ -18,7 +18,7 @@ export interface WireEnd {
   readonly box: Box;
   /** Lines prefer to end level with this point. */
   readonly anchor: Point;
-  /** The distance that they keep from the corners. */
+  /** The minimum distance from the end of a line to the corners of the box. */
   readonly inset: number;
   /** Whether the other end is inside the box. */
   readonly isAround: boolean;
@@ -34,7 +34,7 @@ export interface Route {
   readonly isSplit: boolean;
 }
 
-/** What is in a picture before its lines. */
+/** The obstacles that a picture has before its lines are routed. */
 export interface Ground {
   /** Borders, which a line may cross, but not follow. */
   readonly borders: readonly Box[];
@@ -45,7 +45,7 @@ export interface Ground {
 /** The room that a split label leaves for its line. */
 export const splitGap = 16;
 
-/** The length of line that is as bad as each flaw. */
+/** The cost of each flaw of a route, as an equivalent length of line. */
 const costs = { bend: 70, crossing: 160, mainCrossing: 400, above: 90, overhang: 60 };
 
 /** The distance between parallel lines. */
@@ -57,7 +57,7 @@ interface Routed extends Route {
   /** The label and the piece of line beside it. No other line may enter it. */
   readonly zone: Box;
   readonly cost: number;
-  /** The part of the cost that is for its length. */
+  /** The part of the route's cost that comes from its length. */
   readonly length: number;
 }
 
@@ -83,7 +83,7 @@ export function routeWires(wires: readonly Wire[], ground: Ground) {
     };
     const stuck = [...main, ...rest].find((wire) => !isRouted(wire));
     if (stuck === undefined) {
-      // The early lines were routed without knowing the later ones.
+      // Route the lines again, because the first lines were routed without knowing the later ones.
       for (const wire of rest) isRouted(wire);
       // Length doesn't count, because unused room is cut out later.
       const cost = [...routes.values()].reduce((sum, route) => sum + route.cost - route.length, 0);
@@ -99,7 +99,7 @@ function bestRoute(wire: Wire, others: readonly Routed[], ground: Ground): Route
   const lines = [...ground.borders, ...others.flatMap(({ segments }) => segments)];
   const zones = others.map(({ zone }) => zone);
   const taken = [...wire.solids, ...ground.bands, ...lines];
-  // Labels that touch read as one.
+  // Labels keep a margin, because two labels that touch look like one.
   taken.push(...zones, ...others.map(({ label }) => withMargin(label, 12)));
   let best: Routed | undefined;
   let triesLeft = 200;
@@ -131,7 +131,7 @@ export function endAlong(box: Box, axis: Axis): number {
   return axis === 'x' ? box.x + box.width : box.y + box.height;
 }
 
-/** A line that starts on the border of a box, as far as it is free. */
+/** A straight line from the border of a box to the first obstacle. */
 interface Ray {
   readonly point: Point;
   readonly axis: Axis;
@@ -275,7 +275,7 @@ function labelPlace(
       const fits = spare >= 16;
       // Only the label of a loop or a turn may be longer than its line.
       if (!fits && (index !== 1 || segments.length < 3 || cuts.length > 0)) return [];
-      // The labels of lines that leave a row stand level with each other.
+      // Labels stay near the start of vertical lines, so that those of lines from the same row are aligned.
       const first = axis === 'y' ? Math.min(spare / 2, 36) : spare / 2;
       const shifts = fits
         ? [first, spare / 2, spare / 4, (spare * 3) / 4, 10, spare - 10]

@@ -23,7 +23,7 @@ import {
   type Wire,
 } from './routes.ts';
 
-/** The boxes and lines of a chart in their places, by their ids. */
+/** The positions of a chart's boxes and lines, by their ids. */
 export interface Placement {
   readonly width: number;
   readonly height: number;
@@ -63,7 +63,7 @@ export function rowPlacement(
   return best?.placement;
 }
 
-/** Larger charts hardly ever fit, and trying takes longer than ELK. */
+/** The maximum number of states for a row layout. Larger charts hardly ever fit, and trying takes longer than ELK. */
 const statesMax = 24;
 const linesMax = 28;
 
@@ -73,7 +73,7 @@ const slacks = [0, 30, 90, 180];
 /** A state with what its layout needs. */
 interface Node extends OutlineState {
   readonly words: Content;
-  /** In the order of their arrows. */
+  /** The child states, in the order of their arrows. */
   readonly children: readonly Node[];
 }
 
@@ -116,7 +116,7 @@ function chartOf(outline: ChartOutline, notes: Notes): Chart {
 /** The columns and rows that states take. */
 type Cells = ReadonlyMap<Node, Box>;
 
-/** Arranges what is inside a state: its way in the first row and detours below it, or its regions below each other. */
+/** Assigns grid cells to the children of a state: the main path in the first row and detours below it, or one region below the other. */
 function cellsOf(node: Node, chart: Chart): Cells {
   const cells = new Map<Node, Box>();
   const blocks = new Map(node.children.map((child) => [child, cellsOf(child, chart)]));
@@ -132,7 +132,7 @@ function cellsOf(node: Node, chart: Chart): Cells {
     put(child, isRegions ? { x: 0, y: height } : { x: width, y: 0 });
   }
   const detours = node.children.filter((child) => !row.includes(child));
-  // The second round knows where the later states are.
+  // Each detour is placed twice, because only the second pass knows where the later states are.
   for (const child of [...detours, ...detours]) {
     const others = node.children.flatMap((one) => (one === child ? [] : (cells.get(one) ?? [])));
     const { width, height } = around(others);
@@ -185,7 +185,7 @@ interface Grid {
   readonly anchors: ReadonlyMap<Node, Point>;
 }
 
-/** From the middle of the dot to the initial state. */
+/** The distance from the center of the initial dot to the initial state. */
 const startLength = 34;
 
 function gridOf(chart: Chart, cells: Cells, slack: number): Grid {
@@ -339,7 +339,7 @@ function cornerOf({ x, y }: Point): Box {
   return { x, y, width: 0, height: 0 };
 }
 
-/** The widest strips of a picture that may have nothing in them but lines that pass. */
+/** The maximum size of a strip of the picture that is empty except for lines that cross it. */
 const gapsMax = { x: 18, y: 28 };
 
 /**

@@ -109,10 +109,7 @@ function isEntered(path: string, { states, arrows }: Pick<DrawnOutline, 'states'
   );
 }
 
-/**
- * An arrow from outside a state, as one of its frame. That of a state around it applies to every state inside, so it gets a
- * line. Any other is written into the frame.
- */
+/** Converts an arrow from outside a state to an arrow of the state's frame. An arrow of an ancestor applies to every state inside, so it gets a line. Any other arrow becomes text in the frame. */
 function asEntry(arrow: DrawnArrow, path: string, outline: ChartOutline): DrawnArrow {
   const targets = arrow.targets.filter((target) => isWithin(target, path));
   const via = [`from ${arrow.source === '' ? outline.id : nameOf(arrow.source, path, outline)}`];
@@ -120,7 +117,7 @@ function asEntry(arrow: DrawnArrow, path: string, outline: ChartOutline): DrawnA
   return isWithin(path, arrow.source) ? entry : withoutLine(entry, outline);
 }
 
-/** An arrow that is written into its state, with the names of its targets. */
+/** Converts an arrow to text in its source state, with the names of its targets. */
 export function withoutLine(arrow: DrawnArrow, outline: ChartOutline): DrawnArrow {
   const names = arrow.targets.map((target) => nameOf(target, arrow.source, outline));
   return { ...arrow, targets: [], leadsTo: names.join(', ') };
@@ -177,7 +174,7 @@ export function withClosedStates(
       name: sharedName(group),
       source: shown(arrow.source),
       targets,
-      // With several targets, the label also stands on lines that lead elsewhere.
+      // An arrow with several targets has the same label on each of its lines, so the label says `enters` instead of `to`.
       via: [
         ...(arrow.via ?? []),
         ...inner('from', sources),
@@ -223,14 +220,14 @@ function restarts({ source, targets, reenters }: OutlineArrow): boolean {
   return !reenters && targets.length > 0 && targets.every((target) => target === source);
 }
 
-/** The key of a state; where another one has the same key, its path from the state around both ends of the arrow. */
+/** The name of an arrow's target: its key or, if another state has the same key, its path from the common ancestor of both ends. */
 function nameOf(path: string, source: string, { states }: ChartOutline): string {
   const key = states.find((state) => state.path === path)?.key ?? path;
   if (path === '' || states.filter((state) => state.key === key).length === 1) return key;
   const keys = path.split('.');
   const own = source.split('.');
   const common = keys.findIndex((one, index) => one !== own[index]);
-  // A key alone would be taken for that of the source, or of a state beside it.
+  // The key alone could be mistaken for the source, or for a sibling of the source.
   const isBeside = keys.length === own.length && common === keys.length - 1;
   const start = Math.min(common < 0 ? Infinity : common, keys.length - (isBeside ? 1 : 2));
   return keys.slice(Math.max(start, 0)).join('.');

@@ -8,10 +8,10 @@ import {
 } from './labels.ts';
 import { flowOf } from './main-path.ts';
 
-/** An event from fewer states keeps its lines. */
+/** An event with fewer source states than this is drawn with a line from each state. */
 const sourcesMin = 3;
 
-/** An event from more states never does. */
+/** An event with more source states than this always gets a list of states, even if its arrows only join branches. */
 const confluenceMax = 4;
 
 /**
@@ -42,7 +42,7 @@ export function withStateLists(outline: DrawnOutline, notes: Notes): DrawnOutlin
       replaced.set(first, [{ ...first, source, via: [...(first.via ?? []), ...again] }]);
     } else if (group.length >= sourcesMin && !isConfluence(group, outline)) {
       const source = addBox(target, sourceNames(group, outline, notes));
-      // The numbers of its alternatives leave a gap for it.
+      // The shared arrow keeps its number among the alternatives only if that number is the same in every source state.
       const isSamePlace = group.every(({ choice }) => choice?.place === first.choice?.place);
       const choice = { guard: first.choice!.guard, place: isSamePlace ? first.choice!.place : 0 };
       for (const arrow of group) replaced.set(arrow, []);
@@ -76,7 +76,7 @@ function groupsIn({ states, arrows, main }: DrawnOutline): readonly (readonly Dr
     const [target] = targets;
     if (target === undefined || targets.length > 1 || main?.has(name) === true) continue;
     const parent = byPath.get(byPath.get(target)!.parent ?? target)!;
-    // A box among regions would look like one of them.
+    // In a parallel state, the box of a list would look like a region.
     if (parent.path === target || parent.kind !== 'compound') continue;
     const isAround = source === parent.path;
     const isNested = source === target || isWithin(target, source) || isWithin(source, target);
@@ -89,7 +89,7 @@ function groupsIn({ states, arrows, main }: DrawnOutline): readonly (readonly Dr
   return [...groups.values()];
 }
 
-/** Whether the arrows join a few branches on their way forward. Without the lines, that way would fall into pieces. */
+/** Whether the arrows merge a few branches that lead forward. Without their lines, the path through the chart would be disconnected. */
 function isConfluence(group: readonly DrawnArrow[], outline: DrawnOutline): boolean {
   if (group.length > confluenceMax) return false;
   const { places, straight } = flowOf(outline);
@@ -109,7 +109,7 @@ function isConfluence(group: readonly DrawnArrow[], outline: DrawnOutline): bool
   );
 }
 
-/** The lines of the box: each state with what was counted, or a summary if nearly all states are among them. */
+/** The lines in the box of a state list: each source state with its note, or a summary if nearly all states are sources. */
 function sourceNames(
   group: readonly DrawnArrow[],
   { states }: DrawnOutline,

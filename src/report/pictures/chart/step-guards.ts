@@ -8,9 +8,9 @@ import {
 
 /** A guard, and its result in a step. */
 interface Test {
-  /** Its name. The last alternative needs no guard, and then has the name of its transition. */
+  /** The name of the guard. The last alternative needs no guard, and then has the name of its transition. */
   readonly guard: string;
-  /** Its name, or the description of its alternative. */
+  /** The text to show: the name of the guard, or the description of its transition. */
   readonly text: string;
   readonly isTrue: boolean;
   readonly transition: OutlineArrow;
@@ -54,14 +54,14 @@ export function conditionOf(
 }
 
 interface Setting {
-  /** The tests of each rival. */
+  /** The guard results of each rival, which is a step from the same state on the same event that ends elsewhere. */
   readonly rivals: readonly (readonly Test[])[];
   readonly chart: ChartOutline;
   /** Whether all steps begin in the same state of the chart, so that they have tried the same guards first. */
   readonly isOneState: boolean;
 }
 
-/** Few tests that all of some steps have in common, and whether these rule out every rival. */
+/** A small set of guard results that all of the steps share, and whether it rules out every step that ends elsewhere. */
 function conjunctionOf(
   steps: readonly (readonly Test[])[],
   { rivals, chart, isOneState }: Setting,
@@ -88,17 +88,14 @@ function conjunctionOf(
   return { tests: [...common.filter((test) => chosen.has(test)), ...failed], decides };
 }
 
-/** Whether the other result of a test makes the chart ignore the event. A search skips such a step, so it leaves no rival. */
+/** Whether the opposite result of a guard makes the chart ignore the event. A search skips such steps, so there is no step to compare with. */
 function hidesRival({ isTrue, transition }: Test, chart: ChartOutline): boolean {
   const { kind, targets, effects } = transition;
   if (!isTrue) return targets.length + effects.length === 0;
   return kind !== 'always' && targets.length > 0 && alternativesOf(transition, chart).length === 1;
 }
 
-/**
- * A step lists no failed guard of an `always`, of another region or of a child state. But if a rival has passed all guards of some
- * steps and then one more, these steps have failed that one.
- */
+/** Infers a guard that the steps have failed without recording it, as happens with an `always`, another region or a child state. If a rival step has passed all of their guards and one more, the steps must have failed that extra guard. */
 function impliedFailure(
   steps: readonly (readonly Test[])[],
   rival: readonly Test[],
@@ -157,7 +154,7 @@ function isChoice(transition: OutlineArrow, chart: ChartOutline): boolean {
   return (kind === 'always' && guard !== null) || alternativesOf(transition, chart).length > 1;
 }
 
-/** Undefined for a transition without a condition. */
+/** The guard of a transition with its result. Undefined for a transition without a condition. */
 function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline): Test | undefined {
   const { guard, names, description, name } = transition;
   const written = names?.guard ?? guard;
@@ -183,7 +180,7 @@ export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null 
   return shown.length === 0 ? null : joined(shown, 'and');
 }
 
-/** The passed guard that says most: the last one that a rival hasn't passed, or without rivals the first one that leads to a state. */
+/** The most informative guard that a step has passed: the last guard that a rival step hasn't passed or, without rivals, the first guard that leads to a state. */
 function mainTest(tests: readonly Test[], rivals: readonly (readonly Test[])[]): Test | undefined {
   const passed = tests.filter(({ isTrue }) => isTrue);
   if (rivals.length === 0) return passed.find(({ transition }) => transition.targets.length > 0);

@@ -10,7 +10,7 @@ interface End {
   readonly point: Point;
 }
 
-/** A box that would have to be larger than this keeps its ends where ELK puts them. */
+/** The maximum size of a box with fixed ports. A box that would have to be larger keeps the line ends that ELK chooses. */
 const sizeMax = 240;
 
 /**
@@ -62,7 +62,7 @@ function portId({ edge, kind }: Pick<End, 'edge' | 'kind'>): string {
   return `${kind} of ${edge.id}`;
 }
 
-/** The places of the ends on a box, and the size that it needs for them. */
+/** The positions of the line ends on a box, and the size that the box needs for them. */
 function portsOf(ends: readonly End[], box: Box) {
   const sides = (['NORTH', 'EAST', 'SOUTH', 'WEST'] as const).map((side) => {
     const axis = side === 'NORTH' || side === 'SOUTH' ? 'x' : 'y';
@@ -82,7 +82,7 @@ function portsOf(ends: readonly End[], box: Box) {
   const needed = (axis: 'x' | 'y') =>
     2 *
     (largest(sides.flatMap((one) => (one.axis === axis ? one.offsets.map(Math.abs) : []))) + 10);
-  // ELK places nodes on whole units, so their middle has to be on one.
+  // ELK places nodes at integer coordinates, so only an even size puts the center on one too.
   const even = (size: number) => 2 * Math.ceil(size / 2);
   const width = even(Math.max(box.width, needed('x')));
   const height = even(Math.max(box.height, needed('y')));

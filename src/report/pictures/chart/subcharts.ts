@@ -20,9 +20,9 @@ export interface ChartScope {
 export interface ChartPage extends ChartScope {
   readonly outline: ChartOutline;
   readonly layout: ChartLayout;
-  /** What is known of the chart besides what its author wrote. */
+  /** The results to draw on top of the chart, such as coverage counts. */
   readonly overlay: ChartOverlay | undefined;
-  /** The position among the pages of what a line of the picture names. */
+  /** The index of the page that shows a subchart. */
   readonly pageOf: (subchart: Subchart) => number | undefined;
 }
 
@@ -105,7 +105,7 @@ function keyOf({ chart, inside }: ChartScope): string {
   return JSON.stringify([chart, inside ?? null]);
 }
 
-/** The space above each picture but the first, for the way back. */
+/** The space above each picture but the first, for the link back. */
 const headHeight = 28;
 
 /**
@@ -165,14 +165,14 @@ function backLink(page: number, { layout }: ChartPage): SvgElement {
   ]);
 }
 
-/** What an address such as `chart.svg#part-1` shows, in its own size. */
+/** An SVG `view`, so that an address such as `chart.svg#part-1` shows one page at its own size. */
 function view(
   page: number,
   { width, height }: Pick<Picture, 'width' | 'height'>,
   y: number,
 ): readonly SvgElement[] {
   const id = viewOf(page);
-  // In another shape, the neighbors would be seen.
+  // The picture must have the aspect ratio of the page, or parts of the neighboring pages would show.
   const size = [
     `width: min(100vw, 100vh * ${width / height}, ${width}px)`,
     `height: min(100vh, 100vw * ${height / width}, ${height}px)`,

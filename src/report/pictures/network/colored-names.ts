@@ -1,4 +1,4 @@
-/** The hues of names, in lower case. */
+/** The hue of each name. The keys are in lower case. */
 export type NameHues = ReadonlyMap<string, number>;
 
 /** Splits a sentence at these names. A name may have several words, and a capital at the start of a sentence. */

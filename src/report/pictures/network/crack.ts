@@ -10,7 +10,7 @@ export interface Crack {
   readonly oneWay: boolean;
 }
 
-/** A shape on the plate. */
+/** A process or resource that the line of a partition has to avoid. */
 interface Obstacle extends Box {
   readonly id: string;
   /** The shape and its notes. */
@@ -25,7 +25,7 @@ export function partitionSides(partition: Partition | undefined, id: string): re
   return partition.groups.flatMap((group, index) => (group.includes(id) ? [index + 1] : []));
 }
 
-/** The cracks of a partition: a straight one if it has room, else the borders between the areas around the processes. */
+/** The lines that show a partition: one straight line if there is room, or else the borders between the areas around the processes. */
 export function cracksOf(
   partition: Partition | undefined,
   things: readonly Obstacle[],
@@ -34,12 +34,12 @@ export function cracksOf(
   if (partition === undefined) return [];
   const straight = straightCut(partition, things, plate);
   const lines = straight === undefined ? joined(borders(partition, things, plate)) : [straight];
-  // On a phone, things are closer to each other.
+  // On a phone, processes are closer together, so the zigzag is flatter.
   const depth = plate.width < 520 ? 0.6 : 1;
   return lines.map((line) => ({ points: jagged(line, depth), oneWay: partition.oneWay }));
 }
 
-/** The line between two sides that keeps farthest from all things. A nearly upright one counts more. */
+/** The straight line between the two sides of a partition that keeps farthest from all shapes. Nearly vertical lines are preferred. */
 function straightCut({ groups }: Partition, things: readonly Obstacle[], plate: Dimensions) {
   const [some = [], others = [], ...more] = groups;
   const isShared = some.some((id) => others.includes(id));
@@ -125,7 +125,7 @@ function joined(segments: Segment[]): readonly (readonly Point[])[] {
   const lines: Point[][] = [];
   for (let next = segments.pop(); next !== undefined; next = segments.pop()) {
     const line = [...next];
-    // It grows at its end, and then at its other end.
+    // The line is extended at one end as far as possible, and then at the other.
     for (let ends = 0; ends < 2;) {
       const isThere = (point: Point) => apart(point, line.at(-1) as Point) < 2;
       const at = segments.findIndex((segment) => segment.some(isThere));
@@ -148,7 +148,7 @@ const jags = [
   [-11, -0.1],
 ] as const;
 
-/** A line with corners, from top to bottom. */
+/** Turns a line into a zigzag that runs from top to bottom. */
 export function jagged(line: readonly Point[], depth = 1): readonly Point[] {
   const [first, ...rest] = (line[0]?.y ?? 0) > (line.at(-1)?.y ?? 0) ? line.toReversed() : line;
   const points = [first as Point];
@@ -164,7 +164,7 @@ export function jagged(line: readonly Point[], depth = 1): readonly Point[] {
   return points;
 }
 
-/** Where the way between two points first meets a crack; undefined if it meets none. */
+/** The point where the straight line between two points first crosses the line of a partition. Undefined if it crosses none. */
 export function crackBetween(cracks: readonly Crack[], from: Point, to: Point): Point | undefined {
   const parts = cracks.flatMap(({ points }) =>
     points.slice(1).flatMap((b, index) => {
@@ -193,7 +193,7 @@ export function splitOf(
   return other === undefined && crack?.oneWay === false && isThrough ? crack : undefined;
 }
 
-/** The plate. A crack from top to bottom breaks it into halves, of which the right one has sunk. */
+/** Draws the plate, which is the background of the picture. A partition from top to bottom breaks it into halves, and the right half is drawn lower. */
 export function plateElement(cracks: readonly Crack[], plate: Dimensions): SvgElement {
   const width = Math.floor(plate.width) - 0.5;
   const height = Math.floor(plate.height) - 0.5;

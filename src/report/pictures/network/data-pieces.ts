@@ -47,7 +47,7 @@ export interface OwnedCell extends Point {
 
 type Cell = DrawnCells['items'][number];
 
-/** A cell: solid if it is settled, else dashed. What it has overwritten is struck out on a slip of its own. */
+/** Draws a cell, such as a log entry: solid if it is settled, or else dashed. An entry that it has overwritten is shown struck out. */
 export function cellElement(cell: Cell, box: Box, size: number): SvgElement {
   const { hue, isSettled } = cell;
   const face = { size, bold: true };
@@ -161,14 +161,14 @@ function watchElement(from: Box, to: Box, gap: number): SvgElement {
   return element('path', { class: 'tie s0', d });
 }
 
-/** More lines of data are only counted. */
+/** The maximum number of lines of data in a shape. Further lines are only counted. */
 const valuesMax = 5;
 
 /** How lines of data are set in a shape. */
 interface ValueStyle {
-  /** By default, each is as wide as its text. */
+  /** The width of each line. By default, each line is as wide as its text. */
   readonly width?: number | undefined;
-  /** The class of a text without a ground of its own. */
+  /** The CSS class of a text that has no background of its own. */
   readonly ink?: string;
   readonly isLeft?: boolean;
 }
@@ -211,7 +211,7 @@ function valuePiece(value: DrawnValue, widthMax: number, style: ValueStyle): Pie
   return { kind: isLost ? 'datum lost' : 'datum', width, height, content };
 }
 
-/** What fits of a value: first its type gets smaller, then its note goes, then its end. */
+/** Shortens a value to fit: first the font gets smaller, then the note is dropped, and then the end is cut off. */
 function valueTexts({ text, note }: DrawnValue, room: number) {
   const noted = note === '' ? 0 : spanOf(note, typefaces.strong) + 10;
   const face = spanOf(text, typefaces.value) + noted <= room ? typefaces.value : typefaces.code;

@@ -29,7 +29,7 @@ import {
 } from './pieces.ts';
 import type { DrawnLink, DrawnLoop } from './process-look.ts';
 
-/** The point where the line from the center of a thing to another point has left its shape and its notes, and a gap. */
+/** The point where a line from the center of a process to another point is clear of its shape and notes, plus a gap. */
 export function edgeOf(thing: PlacedProcess, towards: Point, gap = 3): Point {
   const center = centerOf(thing);
   const far = apart(center, towards);
@@ -78,7 +78,7 @@ function lineKind(hue: number, isDotted: boolean): string {
   return `tie s${hue}${isDotted ? ' dotted' : ''}`;
 }
 
-/** A line with one corner between a single thing and one of several peers if it has room, else a straight one. */
+/** The line between a single process and one of several peers. It has one corner if there is room, and is straight otherwise. */
 export function lineBetween(
   from: PlacedProcess,
   to: PlacedProcess,
@@ -154,7 +154,7 @@ function linkElement(link: DrawnLink, line: readonly Point[], surface: Surface):
   ]);
 }
 
-/** Faint lines between things that talk to each other, except where a link or a crack says more. */
+/** Draws faint lines between processes that communicate, except where a link or a partition is drawn. */
 export function networkElement({
   things,
   links,
@@ -188,7 +188,7 @@ export function networkElement({
   return element('path', { class: 'orbit', d: lines.join('') });
 }
 
-/** Loops around quorums. A loop never encloses a stranger: it has a part for each run of neighbors, joined by arcs. */
+/** Draws loops around quorums. A loop never encloses a non-member: it has a part for each run of adjacent members, joined by arcs. */
 export function loopElements(
   loops: readonly DrawnLoop[],
   things: readonly (Box & Pick<PlacedProcess, 'id' | 'shape'>)[],
@@ -210,7 +210,7 @@ export function loopElements(
       const bend = { x: (from.x + to.x) / 2, y: Math.max(2, Math.min(from.y, to.y) - 30) };
       return `M${pathPoint(from)}Q${pathPoint(bend)} ${pathPoint(to)}`;
     });
-    // Dots keep off its outline.
+    // Reserve the loop's outline, so that no message dot covers it.
     surface.taken.push(...parts.map((part) => ({ ...part, height: 1 })));
     const badge = badgePiece(label, hue, 190);
     const { x, y, width } = around(parts);

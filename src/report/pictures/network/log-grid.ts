@@ -6,7 +6,7 @@ import { cutTo, iconAt, moveTo, spanOf, textAt, typefaces } from './pieces.ts';
 import type { Dimensions, Piece } from './pieces.ts';
 import type { DrawnCells, DrawnThing } from './process-look.ts';
 
-/** The log of a thing, if it has one that can be aligned. A group keeps its own inside. */
+/** The log of a process, if it can be aligned with other logs in a grid. A group of replicas draws its log inside its own shape. */
 export function logOf({ cells, leader }: DrawnThing): DrawnCells | undefined {
   return leader === undefined ? cells.find(({ kind }) => kind === 'log') : undefined;
 }
@@ -19,7 +19,7 @@ export function peersWithLogs<Thing extends DrawnThing>(
   return peers.length < 2 ? [] : peers;
 }
 
-/** The room of a grid. */
+/** The space for the grid of logs, and the partition to draw across it. */
 interface GridRoom extends Dimensions {
   readonly partition: Partition | undefined;
 }
@@ -81,7 +81,7 @@ export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
 function headElement({ width }: GridRoom): SvgElement {
   let end = width;
   const legend = ['not yet', 'knows it is committed'].flatMap((text, isSettled) => {
-    // With the title, both parts take 264 px.
+    // The title and both entries of the legend need 264 px, so a narrower grid has only one entry.
     if (isSettled === 0 && width < 272) return [];
     const x = end - spanOf(text, typefaces.small);
     end = x - 36;

@@ -29,7 +29,7 @@ import {
 } from './pieces.ts';
 import type { DrawnMessage } from './process-look.ts';
 
-/** The way of the messages from one process to another. */
+/** The curve along which messages travel from one process to another. */
 export interface Way {
   readonly start: Point;
   /** The control point of a curve. It bends where other processes are in between. */
@@ -39,16 +39,16 @@ export interface Way {
   readonly isBlocked: boolean;
 }
 
-/** What lies between processes. */
+/** The processes and partition lines that the route of a message depends on. */
 export interface Terrain {
   readonly processes: readonly PlacedProcess[];
   readonly partition: Partition | undefined;
   readonly cracks: readonly Crack[];
-  /** The plate, which no way leaves. */
+  /** The size of the background. No route leaves it. */
   readonly layout: Dimensions;
 }
 
-/** The way of a message; undefined if its receiver isn't in the picture. */
+/** The route of a message. Undefined if its receiver isn't in the picture. */
 export function wayOf(
   { processes, partition, cracks, layout }: Terrain,
   { from, to }: Pick<Envelope, 'from' | 'to'>,
@@ -58,7 +58,7 @@ export function wayOf(
   const b = centerOf(receiver);
   const isDown = !receiver.isUp;
   if (sender === undefined || sender === receiver) {
-    // It comes from outside the system, or returns to its sender.
+    // The message comes from outside the system, or goes to its own sender.
     const corner = {
       x: Math.min(b.x + receiver.width / 2 + 60, layout.width - 4),
       y: Math.min(b.y + receiver.height / 2 + 30, layout.height - 4),
@@ -92,25 +92,25 @@ export function wayOf(
   return ways.find(isClear) ?? ways[0];
 }
 
-/** The point at a part of a way, from 0 to 1. */
+/** The point at a fraction of a message's route, from 0 to 1. */
 export function pointOn({ start, bend, end }: Way, part: number): Point {
   return between(between(start, bend, part), between(bend, end, part), part);
 }
 
-/** A message as a dot, or several that have no room of their own. */
+/** The dot of a message. Messages without room for dots of their own share a dot. */
 export interface PlacedEnvelope extends Box, DrawnMessage {
-  /** Their indices among the messages in flight. Empty for a message that is no longer in flight. */
+  /** The indices of the dot's messages among those in flight. Empty for a message that is no longer in flight. */
   readonly messages: readonly number[];
-  /** Its type, which stands beside it if it has no phrase, or if the picture has many messages. */
+  /** The type of the message. It labels the dot if the message has no phrase, or if the picture has many messages. */
   readonly text: string;
   readonly way: Way;
-  /** Where it has just been. Its tail points there. */
+  /** The previous position of the dot. Its tail points there. */
   readonly behind: Point;
 }
 
 const dotSize = { width: 26, height: 26 };
 
-/** Finds a free place for a dot: on its way or, if that is blocked, where it has bounced to. */
+/** Finds a free place for the dot of a message: on its route or, if the route is blocked, where it bounces to. */
 export function placeDot(
   way: Way,
   surface: Surface,
@@ -134,7 +134,7 @@ export function placeDot(
   const free = takeFree(surface, boxes);
   const behind = spots[boxes.indexOf(free as Box)]?.behind ?? (way.isBlocked ? end : start);
   if (free !== undefined) return { ...free, way, behind };
-  // Without room for a finger's target, a dot still stays on its way.
+  // If there is no room for a touch target, look for room for the dot alone, so that it stays on its route.
   if (size.width > dotSize.width) {
     const small = placeDot(way, surface);
     return { ...small, ...boxAround(centerOf(small), size) };
@@ -167,7 +167,7 @@ export function dotElements(
   };
 }
 
-/** The faint line of a way, with a spark where it is blocked. */
+/** Draws the route of a message as a faint line, with a spark where it is blocked. */
 export function wireElement({ start, bend, end, isBlocked }: Way, hue: number): SvgElement {
   const d = `M${pathPoint(start)}Q${pathPoint(bend)} ${pathPoint(end)}`;
   const spark = `M${pathPoint(end)}m-4-4l8 8m0-8l-8 8`;
@@ -179,11 +179,11 @@ export function wireElement({ start, bend, end, isBlocked }: Way, hue: number): 
 
 /** How a dot is drawn. */
 interface Flight {
-  /** Where it comes from, if it moves. On a blocked way, it then bounces. */
+  /** The point where the dot starts, if it moves. On a blocked route, the dot then bounces. */
   readonly from?: Point | undefined;
   /** Further classes: `fades`, `traveler`. */
   readonly kind?: string | undefined;
-  /** What stands beside it, if there is room. By default, nothing. */
+  /** The label beside the dot, if there is room. By default, there is none. */
   readonly labeled?: 'phrase' | 'type' | undefined;
 }
 
@@ -238,7 +238,7 @@ export function labelBeside(placed: PlacedEnvelope, surface: Surface, phrase?: s
   );
 }
 
-/** An offset as the custom properties that the motions read. */
+/** An offset as the CSS custom properties that the animations read. */
 export function offsetText(prefix: string, { x, y }: Point): string {
   return `--${prefix}x: ${numberText(Math.round(x))}px; --${prefix}y: ${numberText(Math.round(y))}px`;
 }

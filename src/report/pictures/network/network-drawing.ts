@@ -77,7 +77,7 @@ export function drawInFlight(picture: InFlightPicture, title: string): Picture {
   ]);
 }
 
-/** A picture in the style of the network's. */
+/** Wraps SVG elements in a picture that has the styles of the network picture. */
 export function networkPicture(
   { width, height }: Dimensions,
   title: string,
@@ -178,10 +178,10 @@ function sidePiece(count: string, says: string): Piece {
   return { kind: '', width: x + spanOf(`· ${says}`, typefaces.small), height: 16, content };
 }
 
-/** With more dots, their labels are only their types, and then only moving dots have one. */
+/** The maximum numbers of message dots for each kind of label. Above `phrase`, labels show only types. Above `type`, only moving dots have labels. */
 const labelsMax = { phrase: 4, type: 8 };
 
-/** The messages at this beat, and their ways. */
+/** Draws the messages and their routes, for the current phase of the step's animation. */
 function messageElements(picture: InFlightPicture, surface: Surface) {
   const { step, channels, cause, details } = picture;
   const { beat, isRunning = false } = details;
@@ -191,7 +191,7 @@ function messageElements(picture: InFlightPicture, surface: Surface) {
     .flatMap(({ envelopes }) => envelopes)
     .filter((one) => beat !== 'change' || !isSent(one))
     .filter((one) => !isRunning || !one.way.isBlocked || (beat === 'sending' && isSent(one)));
-  // A partition that drops messages leaves nothing in flight.
+  // Messages that a partition has dropped aren't in flight, so they need dots of their own.
   const lost =
     beat === 'cause' || (isRunning && beat === undefined) || step.taken?.action.kind === 'partition'
       ? []
@@ -287,7 +287,7 @@ function bouncingMessage({ step, details: { ignored } }: InFlightPicture): Envel
   return step.state.messages.find((message) => fitsLabel(ignored.message, channelText(message)));
 }
 
-/** What passes between a process and the world outside: the request or timeout that causes a step, or a user's words. */
+/** Draws the tags for input and output of the system: the request or timeout that causes a step, or a user's words. */
 function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
   const { processes, step, looks } = picture;
   const { beat, words, isRunning } = picture.details;
@@ -305,7 +305,7 @@ function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgE
   if (!action || !cause || 'message' in action || !('process' in action)) return [];
   if (action.kind !== 'timeout')
     return said(action.process, onOneLine(step.taken?.says ?? cause.type));
-  // While time passes, the ring that has run down says it.
+  // While time passes, the timer's empty ring already shows the timeout.
   return isRunning === true ? [] : said(action.process, 'timeout', 'clock');
 }
 
@@ -317,7 +317,7 @@ function tagBeside(
   isMoving = false,
 ) {
   const { piece: tag, place } = takeBeside(surface, boxes, tags) ?? {};
-  // On a full plate, the caption of the step says it.
+  // If there is no room for the tag, the caption of the step still has the same information.
   if (tag === undefined || place === undefined) return element('g');
   if (!isMoving) return pieceAt(tag, place);
   const own = centerOf(place);

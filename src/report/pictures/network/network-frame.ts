@@ -17,7 +17,7 @@ import { ticksText } from '../../step-words.ts';
 export interface FrameOptions {
   /** The available space. By default, that of a picture in a file. */
   readonly room?: DrawingArea | undefined;
-  /** By default, the looks that the protocol declares. */
+  /** Returns the looks after a step. By default, the looks that the protocol declares. */
   readonly looksAt?: ((step: Step) => StateLooks) | undefined;
   /** Where the logs of peers are: in a grid beside the plate, next to each process (the default), or elsewhere. */
   readonly logs?: 'grid' | 'beside' | 'elsewhere' | undefined;
@@ -30,15 +30,15 @@ export interface FrameOptions {
 /** The places that are the same in all pictures of a run. */
 interface Frame {
   readonly layout: ProcessLayout;
-  /** The plate of the logs. */
+  /** The area for the grid of logs. */
   readonly gridBox: Box | undefined;
-  /** The pairs of things that talk to each other, each sorted and joined. */
+  /** The pairs of processes that communicate. Each key is their two ids, sorted and joined. */
   readonly partners: ReadonlySet<string>;
 }
 
 const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
 
-/** The frames of a run or a model, which take longer to find than all the rest of a picture. */
+/** Caches the frames of each run or model, because a frame takes longer to compute than the rest of a picture. */
 const frames = new WeakMap<object, Map<string, Frame>>();
 
 /**
@@ -77,7 +77,7 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
     ...framed(members, room, hasGrid ? peersWithLogs(first).length : 0),
     partners: partnersOf(first, pairs),
   };
-  // A window that is resized asks for many.
+  // Resizing a window asks for a frame for each size, so the cache needs a limit.
   if (known.size > 8) known.clear();
   known.set(key, frame);
   return frame;
@@ -97,12 +97,12 @@ function partnersOf(
   return new Set(pairs.flatMap(({ from, to }) => [...joined(from, to), ...joined(to, from)]));
 }
 
-/** Around a ring of discs, notes point outwards and get in nobody's way. */
+/** Whether the processes are drawn as discs on a ring. Their notes then point outward, and need no reserved room. */
 function isRing(things: readonly DrawnThing[]): boolean {
   return things.length > 2 && things.every(({ shape }) => shape === 'disc');
 }
 
-/** The steps that stand for a run that isn't known. */
+/** Sample steps from which to estimate the room for each process, if the run isn't known in advance. */
 function laterSteps(
   step: Step,
   first: readonly DrawnThing[],
@@ -126,7 +126,7 @@ function membersOf(
     const own = peers.map((peer) => ({ ...peer, id: thing.id, name: thing.name, hue: 0 }));
     const badge = thing.badge ?? { text: 'term 10', hue: 0 };
     const later = [...new Map(own.map((one) => [JSON.stringify(one), one])).values()];
-    // On a ring, ice has room anyway.
+    // Only clients reserve room for the ice that shows a pause. Processes on a ring have that room anyway.
     const isClient = thing.shape === 'tile' && first.some(({ role }) => role !== thing.role);
     return [
       thing,
@@ -157,10 +157,7 @@ function framed(members: Parameters<typeof processLayout>[0], room: DrawingArea,
 
 const sampleLength = 30;
 
-/**
- * A run without faults, which shows how large the things of a model get. It has a stepper of its own, so that it leaves no
- * trace in the reader's.
- */
+/** A run without faults, from which to estimate how large the shapes of a model get. It has its own stepper, so that it doesn't affect the user's run. */
 const sampleRun = memoize((model: Model): readonly Step[] => {
   let step = selectedNode(begin(new ModelStepper(model)));
   for (let count = 0; count < sampleLength; count += 1) {
@@ -175,7 +172,7 @@ const sampleRun = memoize((model: Model): readonly Step[] => {
   return step.path;
 });
 
-/** Things as the plate shows them: without logs that are elsewhere, and with their timers unless their looks say what matters. */
+/** Prepares processes for drawing: removes the logs that are drawn elsewhere, and adds the running timers of roles without looks. */
 export function shownThings(
   { state, model }: Step,
   things: readonly DrawnThing[],

@@ -13,24 +13,24 @@ export interface DrawingArea {
   readonly isTouched: boolean;
 }
 
-/** A thing to place, as it looks at different times. The first is how it starts. */
+/** A process or resource to place, as it looks at different times. The first entry is its initial look. */
 type Member = readonly [ShownThing, ...ShownThing[]];
 
-/** The center of a thing, and the space that it has there. */
+/** The center of a process or resource in the picture, and the space that it has there. */
 export interface Seat extends Point, Slot {}
 
-/** The places of the things. They don't depend on the state. */
+/** The positions of the processes and resources. They don't depend on the state. */
 export interface ProcessLayout extends Dimensions {
   /** The number of pixels per unit. */
   readonly scale: number;
   readonly kind: 'ring' | 'rows' | 'columns';
-  /** In the order of the members. */
+  /** The position of each process or resource, in the order in which they were given. */
   readonly seats: readonly Seat[];
   /** The ellipse through the seats of a ring, if it is round. */
   readonly orbit?: Box | undefined;
 }
 
-/** The least number of pixels per unit, at which small type has 12 pixels. */
+/** The minimum number of pixels per unit. At this scale, the small font is 12 pixels high. */
 const scaleMin = 0.93;
 /** A narrower picture is drawn for a phone. */
 const compactBelow = 520;
@@ -39,13 +39,13 @@ interface Plan extends Dimensions {
   readonly members: readonly Member[];
   readonly isCompact: boolean;
   readonly margin: number;
-  /** Further space between things. They are only drawn large if they have it. */
+  /** Extra space between shapes. A large scale is only used if it leaves this much. */
   readonly air: number;
-  /** Whether things can't get smaller. */
+  /** Whether this is the smallest scale to try. */
   readonly isLast: boolean;
 }
 
-/** The places of the members of a row or a column, by their indices. */
+/** The indices of the processes and resources in one row or column. */
 type Band = readonly number[];
 
 /**
@@ -81,7 +81,7 @@ export function processLayout(members: readonly Member[], area: DrawingArea): Pr
     if (layout !== undefined) return layout;
   }
   for (let more = 0; ; more += 16) {
-    // In a very narrow area, even two columns of peers would touch.
+    // In a very narrow area, even two columns of peers would touch, so fall back to rows.
     if (more > 100 * members.length && ways[0] !== inRows) [ways[0], more] = [inRows, 0];
     const layout = tried(scaleMin, area.height + more);
     if (layout !== undefined) return layout;
@@ -101,13 +101,13 @@ function waysFor(
   if (bands.length === 2 && isCluster(bands[1], starts)) return [besideRing];
   const hasFile = starts.some(({ shape }) => shape === 'sheet');
   const hasGroup = isCompact && starts.some(({ leader }) => leader !== undefined);
-  // Loops go around a row.
+  // Quorums need a row layout, because their loops are drawn around a row.
   const hasQuorums = bands.length === 2 && isOfDiscs(bands[1], starts) && !hasFile;
   if (members.some(isQueue) || hasQuorums || hasGroup) return [inRows];
   return hasFile || members.length < 3 ? [inColumns, inRows] : [inRows, inColumns];
 }
 
-/** The members by role, in at most three bands. Undefined if they belong on a ring. */
+/** Groups the processes by role into at most three rows or columns. Undefined if they belong on a ring. */
 function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   const starts = members.map(([start]) => start);
   if (starts.length < 3) return starts.map((_, index) => [index]);
@@ -116,7 +116,7 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   const logs = peersWithLogs(starts).length;
   if (roles.length === 1) return undefined;
   const [store, other] = [...starts.keys()].filter((index) => starts[index]?.shape === 'drum');
-  // All others talk to the one store.
+  // A small system with a single store: the store gets its own row or column, and all others share the second.
   if (store !== undefined && other === undefined && !hasFile && logs === 0 && starts.length < 6) {
     return [[store], [...starts.keys()].filter((index) => index !== store)];
   }
@@ -132,7 +132,7 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   const ring = bands.filter((band) => isCluster(band, starts));
   if (ring.length === 1 && bands.length === 2)
     return [...bands.filter((band) => band !== ring[0]), ...ring];
-  // Those who talk to the same servers share a row.
+  // Two roles that talk to the same servers share a row.
   if (bands.length === 3 && last && !hasFile && isOfDiscs(middle, starts)) {
     return [[...first, ...last], middle];
   }
@@ -160,7 +160,7 @@ function isOfDiscs(band: Band = [], starts: readonly ShownThing[]): boolean {
   return band.length > 2 && band.every((index) => starts[index]?.shape === 'disc');
 }
 
-/** A slot with the largest size of a member's shape, and the space around its center that the member then needs. */
+/** The slot for the largest shape that a process has during a run, and the space that the process then needs around its center. */
 interface Fit {
   readonly slot: Slot;
   readonly reach: Box;
@@ -188,10 +188,10 @@ function fitIn(member: Member, slot: Slot): Fit {
 
 type Placing = Omit<ProcessLayout, 'scale'> | undefined;
 
-/** Where each of some lengths starts, if they are spread over a room with gaps of at most `gapMax`. */
+/** The start positions of items with these lengths, spread over `room` with gaps of at most `gapMax`. */
 function spread(lengths: readonly number[], room: number, gapMax: number) {
   const free = lengths.reduce((left, length) => left - length, room);
-  // The ends get half a gap's share of what is free.
+  // Part of the free space is left as a margin at both ends.
   const gap = Math.min(gapMax, free / Math.max(1, lengths.length - 0.7));
   let at = (free - gap * (lengths.length - 1)) / 2;
   const starts = lengths.map((length) => (at += length + gap) - length - gap);
@@ -289,7 +289,7 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
   return { kind: 'columns', width, height, seats };
 }
 
-/** The second band on a ring, and the first to its left or, on a phone, above it. */
+/** Places the second group of processes on a ring, and the first group to its left or, on a phone, above it. */
 function besideRing(plan: Plan, bands: readonly Band[]): Placing {
   const { members, width, height, isCompact } = plan;
   const others = bands.slice(0, -1);
@@ -316,7 +316,7 @@ function besideRing(plan: Plan, bands: readonly Band[]): Placing {
   return undefined;
 }
 
-/** The roundest ring on which nothing touches. The least round one consists of two columns. */
+/** Places the processes on the roundest ring on which no shapes touch. The narrowest ring is two columns. */
 function onRing(plan: Plan): Placing {
   const { members, width, height, margin, isCompact } = plan;
   const hasDiscs = members.every(([start]) => start.shape === 'disc');
@@ -333,7 +333,7 @@ function onRing(plan: Plan): Placing {
       return { x, y, ...fitIn(member, slot) };
     });
     const isRound = hasDiscs && roundness === 1;
-    // The orbit stays on the plate, too.
+    // The ellipse through the processes must fit into the picture too.
     const ends = (isRound ? [-1, 1] : []).map((at) => [at, -8, 16] as const);
     const down = fit(
       [...ends, ...points.map(({ y, reach }) => [y, reach.y, reach.height] as const)],

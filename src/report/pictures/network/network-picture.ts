@@ -34,7 +34,7 @@ import { drawingOf, drawnMessage, type Drawing } from './process-look.ts';
 
 /** How to picture a step. */
 export interface InFlightDetails extends FrameOptions {
-  /** The indices of the messages to leave out. None by default. */
+  /** Returns the indices of the messages in flight to leave out after a step. By default, none. */
   readonly omittedAt?: ((step: Step) => ReadonlySet<number> | undefined) | undefined;
   /** The properties whose violation is pointed out. */
   readonly violated?: readonly string[] | undefined;
@@ -54,10 +54,10 @@ export interface InFlightDetails extends FrameOptions {
 /** A process or a resource with the box of its shape. */
 export interface PlacedProcess extends ShownThing, Box {
   readonly center: Point;
-  /** Its shape with what encloses it, and each of its notes. */
+  /** The boxes of the shape, including its surroundings such as a ring, and of each of its notes. */
   readonly boxes: readonly Box[];
   readonly owned: readonly OwnedCell[];
-  /** Drawn around the origin. */
+  /** The SVG elements of the process, with its center at the origin. */
   readonly content: readonly SvgElement[];
 }
 
@@ -75,28 +75,28 @@ export interface InFlightPicture extends Dimensions, Terrain, Omit<Drawing, 'thi
   readonly step: Step;
   readonly details: InFlightDetails;
   readonly looks: StateLooks;
-  /** The plate, which is the whole picture unless it has a grid. */
+  /** The layout of the processes. It fills the whole picture, unless there is a grid of logs. */
   readonly layout: ProcessLayout;
   /** The processes, and the resource that they share. */
   readonly things: readonly PlacedProcess[];
   readonly channels: readonly PlacedChannel[];
   /** The message that causes the step, while it travels. */
   readonly cause: PlacedEnvelope | undefined;
-  /** The pairs of things that talk to each other, each sorted and joined. */
+  /** The pairs of processes that communicate. Each key is their two ids, sorted and joined. */
   readonly partners: ReadonlySet<string>;
   /** The loops and links. */
   readonly ties: readonly SvgElement[];
   readonly harms: readonly SvgElement[];
   /** The last reply to the client, if it has room. */
   readonly reply: { readonly text: string; readonly element: SvgElement } | undefined;
-  /** What all these cover. */
+  /** The boxes that are already covered, which further labels must avoid. */
   readonly taken: readonly Box[];
   readonly lines: readonly (readonly Point[])[];
-  /** The logs, and the plate on which they lie. */
+  /** The grid of logs, and its area in the picture. */
   readonly grid: { readonly piece: Piece; readonly box: Box } | undefined;
 }
 
-/** Places what the picture of a step shows. While its cause travels, that is the state before it. */
+/** Computes the positions of everything in the picture of a step. While the step's message travels, the picture shows the state before the step. */
 export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFlightPicture {
   const { looksAt = ({ looks }) => looks, omittedAt, violated = [], beat } = details;
   const shown = beat === 'cause' ? (step.before ?? step) : step;
@@ -173,17 +173,17 @@ function tiesAndHarms(
   const isRefused = things.some(({ id, refusal }) => id === to && refusal !== '');
   const links = drawing.links.filter((link) => !isRefused || link.from !== from || link.to !== to);
   const harmed = things.filter(({ harm }) => harm !== '');
-  // This only tells the surface where the lines are.
+  // This call only records where the links run, so that the tags for harm can avoid them.
   if (harmed.length > 0) linkElements(links, things, { ...surface, taken: [] });
   const harms = harmed.map((thing) => {
     const { harm, boxes } = thing;
     const tags = tagPieces(harm, 'harm', 'cross');
     const tag = tags.at(-1) as Piece;
     const box = around(boxes);
-    // On a full plate, the harm matters more than what it covers.
+    // If there is no free place, the tag for the harm covers something less important.
     const beside = takeBeside(surface, boxes, tags);
     const place = beside?.place ?? keptOn(surface, { ...box, ...tag });
-    // A line says whose harm it is.
+    // A line connects the tag to the harmed process.
     const ends = [centerOf(place), edgeOf({ ...thing, boxes: [] }, centerOf(place), 0)];
     const line = element('path', { class: 'spark', d: `M${ends.map(pathPoint).join('L')}` });
     return { line, tag: pieceAt(beside?.piece ?? tag, place) };
@@ -240,7 +240,7 @@ function gridPiece(things: Drawing['things'], box: Dimensions, partition?: Parti
   return logGrid(peersWithLogs(things), { width, height, partition });
 }
 
-/** Draws a thing at its seat. It only moves if it has outgrown the plate. */
+/** Draws a process or resource at its position in the layout. It is only moved if it would stick out of the picture. */
 function placedAt(
   thing: ShownThing,
   seat: ProcessLayout['seats'][number],
@@ -295,7 +295,7 @@ function channelsOf(messages: readonly Envelope[], omitted?: ReadonlySet<number>
   return [...channels.values()];
 }
 
-/** More messages of a channel share the last dot. All that are blocked share one. */
+/** The maximum number of dots for one channel. Further messages share the last dot, and all blocked messages share one dot. */
 const dotsMax = 4;
 
 interface Placing {
@@ -303,7 +303,7 @@ interface Placing {
   readonly looks: StateLooks;
   readonly terrain: Terrain;
   readonly surface: Surface;
-  /** The width of the target of a dot. */
+  /** The width of the clickable area of a dot. */
   readonly size: number;
 }
 
@@ -341,7 +341,7 @@ function causeAmong(channels: readonly PlacedChannel[], step: Step): PlacedEnvel
     .find(({ messages }) => messages.includes(index));
 }
 
-/** The dots of the state before a step with the indices of the state after it, in which a reader already acts. */
+/** Gives the dots of the state before a step the message indices of the state after it, because clicks during the animation apply to the later state. */
 function renumbered(channels: readonly PlacedChannel[], step: Step, cause?: PlacedEnvelope) {
   const [before = [], after = []] = [step.before, step].map((one) =>
     one?.state.messages.map(channelText),

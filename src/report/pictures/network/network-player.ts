@@ -30,7 +30,7 @@ import { outcomeText, readSentence } from '../../text/trace-text.ts';
 import { mistakeText } from '../../mistake-text.ts';
 import type { Mistake } from '../../../traces/simulation/mistake.ts';
 
-/** A longer sentence is cut off. */
+/** The maximum length of a step's sentence. A longer sentence is cut off. */
 const sentenceMax = 300;
 
 /**
@@ -53,7 +53,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
       : outcomeText(property, violatedAt, cycle);
   const link = recording ? undefined : linkTextTo(trace, protocol.id);
   const where = spec === protocol.id ? '' : ` --spec ${shellWord(spec)}`;
-  // A single process changes only its state, which the list tells.
+  // A run of one process gets no pictures, because the list of steps already shows its changes of state.
   const isMachine = protocol.machine !== undefined;
   const run = start.processes.length > 1 ? runOf(trace) : [];
   const drawn = {
@@ -88,7 +88,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
         details: [...effectTexts(step, { reasons }), ...begins].map(inShort),
       };
     }),
-    // No command finds a machine without its file.
+    // The trace of a single machine has no replay command if the machine's file is unknown.
     repeat:
       link === undefined || (isMachine && where === '')
         ? recording?.repeat
@@ -120,7 +120,7 @@ function stateInPicture(step: Step | undefined): StateRecord | undefined {
   return { ...step.state, processes };
 }
 
-/** The diagram of a longer run would take the room of its pictures. */
+/** A run with more steps gets no space-time diagram, which would use up the bytes for its pictures. */
 const diagramStepsMax = 40;
 
 function diagramOf(trace: Trace, mistake: Mistake | undefined): PlayerPage['diagram'] {
@@ -134,7 +134,7 @@ function diagramOf(trace: Trace, mistake: Mistake | undefined): PlayerPage['diag
   };
 }
 
-/** More undelivered messages than these would bury the picture. */
+/** If more messages than this are undelivered at the end, the pictures leave them out. */
 const lateMessagesMax = 4;
 
 /** The messages that are still in flight at the end, if they are few. Their delay is often the cause of a violation. */
@@ -152,7 +152,7 @@ function sentence(text: string, action?: Action): string {
   return withCapital(inShort(text), action);
 }
 
-/** A step without the fields of its message, and what comes of it. */
+/** The caption of a step: its action without the fields of the message, and its effects. */
 function captionOf(step: TakenStep): string {
   return inShort(briefSentence(step, step.before.looks, step.looks));
 }
@@ -167,7 +167,7 @@ interface Drawn extends Pick<InFlightDetails, 'looksAt' | 'violated'> {
   readonly users?: ReadonlyMap<number, UserWords>;
 }
 
-/** The pictures of each step of a run, the first state first: its cause on the way, and the state after it. */
+/** The pictures of a run, starting with the initial state. Each step shows its message in transit, and then the resulting state. */
 function picturesOf(run: readonly Step[], room: DrawingArea, options: Drawn) {
   const { repeated = [], kept = [], users, looksAt } = options;
   const first = run[0]?.depth ?? 0;
@@ -199,7 +199,7 @@ const rooms = {
   ],
 } as const;
 
-/** The named marks of a run, by the numbers of its own steps. */
+/** The timeline marks of a run, with step numbers relative to the start of that run. */
 function marksOf(run: readonly Step[], { looksAt, violated = [] }: Drawn) {
   const violatedAt = (step: Step) => (step === run.at(-1) ? violated : []);
   const marks = timelineMarks(run, { violatedAt, ...(looksAt && { looksAt }) });
@@ -211,9 +211,9 @@ export interface StoryToTell {
   readonly title: string;
   /** The first sentence. */
   readonly says: string;
-  /** The other sentences, each with its number of steps. */
+  /** The sentences after the first, each with the number of steps that it covers. */
   readonly parts: readonly (UserWords & { readonly says: string; readonly steps: number })[];
-  /** What is learned from it. */
+  /** The lesson to draw from the story, shown at its end. */
   readonly because: string;
   /** The state in which it begins, and its steps. */
   readonly path: readonly Step[];
@@ -239,7 +239,7 @@ export function storyHtml(story: StoryToTell): string {
     const step = path[index];
     return step ? drawingOf(step, looksAt(step)).things.filter(({ harm }) => harm).length : 0;
   };
-  // A mark stands at its sentence, of which each has one at most.
+  // The timeline of a story counts sentences, so each mark moves to the sentence that covers its step.
   const marks = marksOf(path, { looksAt }).map((mark) => {
     return { ...mark, step: ends.findIndex((last) => last >= mark.step) + 1 };
   });
@@ -262,7 +262,7 @@ export function storyHtml(story: StoryToTell): string {
   });
 }
 
-/** The steps of a trace, with the initial state first. If a chart throws an error next to it, the rest is missing. */
+/** The steps of a trace, with the initial state first. The list ends early if a chart throws an error while the trace is replayed. */
 function runOf(trace: Trace): readonly Step[] {
   const { path } = endOf(trace);
   if (trace.recording !== undefined) return path;

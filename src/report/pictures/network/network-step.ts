@@ -13,9 +13,9 @@ export type Beat = 'cause' | 'change' | 'sending';
 
 /** A step, divided into beats. */
 export interface StagedStep {
-  /** In order. A step without a visible change has fewer beats. */
+  /** The phases of the animation, in order. A step without a visible change has fewer. */
   readonly beats: readonly Beat[];
-  /** The processes that it changes. */
+  /** The ids of the processes that the step changes. */
   readonly changed: ReadonlySet<string>;
   /** The messages that it sends, by their indices in the state after it. */
   readonly sent: ReadonlySet<number>;
@@ -31,7 +31,7 @@ export function stagedStep(action: Action, before: StateRecord, after: StateReco
   const changes = changesBetween(before, after);
   const changed = new Set(
     changes.flatMap((change) => {
-      // Time passes everywhere, and that is no news.
+      // A process doesn't count as changed if only its timers have advanced.
       return change.kind === 'process' && change.field !== 'ticks' ? change.process : [];
     }),
   );
@@ -56,7 +56,7 @@ export function stagedStep(action: Action, before: StateRecord, after: StateReco
   };
 }
 
-/** What sets off a step; undefined if it is no message and no event. */
+/** The message or event that triggers a step. Undefined for other actions. */
 export function stepCause(action: Action): EventData | undefined {
   switch (action.kind) {
     case 'deliver':
@@ -109,7 +109,7 @@ export function unusedMessages(
       if (use < 0) {
         return kept.some((written) => fitsLabel(written, channelText(message))) ? [] : index;
       }
-      // Of equal messages, only as many matter as are used.
+      // If equal messages are in flight, each later delivery or loss accounts for only one of them.
       uses.splice(use, 1);
       return [];
     }),
@@ -131,12 +131,12 @@ export function violatorsIn(step: Step, names: readonly string[]): ReadonlySet<s
       readers.some((name) => names.includes(name)) ? part : [],
     ),
   );
-  // A process with nothing yet, such as no decision, contradicts no other.
+  // Fields that are still null, such as a missing decision, can't conflict with those of another process.
   const own = processes.flatMap(({ id, context }) => {
     const fields = Object.keys(context).filter((field) => context[field] !== null);
     return ['state', ...fields].some((field) => causes.has(`${id} ${field}`)) ? id : [];
   });
-  // Of several processes, those that are set apart contradict each other: two leaders, or a commit and an abort.
+  // Prefer the processes whose looks stand out, since they are the ones in conflict: two leaders, or a commit and an abort.
   const apart = own.filter((id) => isSetApart(step.looks.processes[id] ?? {}));
   const last = step.taken?.action;
   const actors = own.filter((id) => last !== undefined && 'process' in last && id === last.process);

@@ -73,7 +73,7 @@ export const networkRules: StyleRules = {
   '.envelope:hover + .pointed, .envelope:focus + .pointed': 'display: inline',
 };
 
-/** How the picture moves. `--beat` is the time that a message travels. With reduced motion, steps cut. */
+/** The CSS animations of the picture. `--beat` is the travel time of a message. With reduced motion, steps aren't animated. */
 export const networkMotion = `@media (prefers-reduced-motion: no-preference) {
 .faultline-in-flight .shape { transition: fill 240ms cubic-bezier(.2, 0, 0, 1), stroke 240ms cubic-bezier(.2, 0, 0, 1) }
 .faultline-in-flight .drain { transition: stroke-dashoffset 240ms linear }

@@ -20,12 +20,12 @@ export type Dimensions = Pick<Box, 'width' | 'height'>;
 
 /** A part of the picture with its upper left corner at the origin. */
 export interface Piece extends Dimensions {
-  /** The classes of its group. */
+  /** The CSS classes of the piece's SVG group. */
   readonly kind: string;
   readonly content: readonly SvgElement[];
 }
 
-/** The type of the picture. */
+/** The fonts of the network picture. */
 export const typefaces = {
   small: { size: 13 },
   strong: { size: 13, bold: true },
@@ -78,7 +78,7 @@ export function moveTo(point: Point): string {
   return `translate(${pathPoint(point)})`;
 }
 
-/** A point as the attribute `d` of a path has it, in whole units. */
+/** Formats a point for the `d` attribute of a path, rounded to whole units. */
 export function pathPoint({ x, y }: Point): string {
   return `${numberText(Math.round(x))} ${numberText(Math.round(y))}`;
 }
@@ -158,14 +158,14 @@ export function boxAround({ x, y }: Point, { width, height }: Dimensions): Box {
   return { x: x - width / 2, y: y - height / 2, width, height };
 }
 
-/** The plate, and what already lies on it. */
+/** The drawing area of a picture, and the boxes in it that are already occupied. */
 export interface Surface extends Dimensions {
   readonly taken: Box[];
-  /** Links and the ways of messages, which labels keep clear of. */
+  /** Links and message routes, which labels must avoid. */
   readonly lines?: (readonly Point[])[];
 }
 
-/** Takes the first of some places that is on the plate and free; undefined if none is. */
+/** Reserves the first of the boxes that is inside the picture and free. Undefined if there is no such box. */
 export function takeFree(
   surface: Surface,
   places: readonly Box[],
@@ -191,7 +191,7 @@ export function crosses(line: readonly Point[], boxes: readonly Box[]): boolean 
   });
 }
 
-/** Puts the first of some labels that has at most three lines, and a free place clear of some lines; undefined if none has. */
+/** Places the first of the labels that has at most three lines and finds a free place away from the given lines. Undefined if no label does. */
 export function takeClear(
   surface: Surface,
   labels: readonly Piece[],
@@ -206,7 +206,7 @@ export function takeClear(
   return undefined;
 }
 
-/** Takes the free place that is nearest to a wanted one; undefined on a full plate. */
+/** Reserves the free place that is nearest to the wanted box. Undefined if the picture is full. */
 export function takeNearest(surface: Surface, wanted: Box): Box | undefined {
   const steps = (room: number) =>
     Array.from({ length: Math.max(0, (room - 2) / 6) }, (_, at) => 4 + 6 * at);
@@ -227,7 +227,7 @@ export function takeNearest(surface: Surface, wanted: Box): Box | undefined {
 export function takeBeside(surface: Surface, boxes: readonly Box[], pieces: readonly Piece[]) {
   const box = around(boxes);
   const shape = boxes[0] ?? box;
-  // At a corner, it could belong to a neighbor. So it slides along the sides.
+  // A tag at a corner could seem to belong to a neighbor, so only places along the sides are tried.
   const placesOf = (piece: Piece) =>
     [6, 18, 34].flatMap((gap) => {
       const places = placesBeside(box, piece, gap, surface).slice(0, 4);
@@ -279,7 +279,7 @@ export function placesBeside(
   return offsets.map(([dx = 0, dy = 0]) => boxAround({ x: x + dx, y: y + dy }, size));
 }
 
-/** A box, moved as little as necessary to lie on the plate. */
+/** Moves a box as little as necessary to lie inside the picture. */
 export function keptOn(plate: Dimensions, box: Box): Box {
   const within = (at: number, size: number, room: number) =>
     Math.max(4, Math.min(room - size - 4, at));

@@ -11,7 +11,7 @@ import { playerStyle } from './player-style.ts';
 export interface PlayedStep {
   /** What happened, as a sentence. */
   readonly says: string;
-  /** The same without details, for the caption of the picture. By default, `says`. */
+  /** A shorter form of `says`, for the caption of the picture. By default, `says`. */
   readonly caption?: string;
   /** Its effects, or the line of code that did it. */
   readonly details: readonly string[];
@@ -39,9 +39,9 @@ export interface PlayerPage {
   readonly about: string;
   /** The calls of clients as intervals, in HTML. */
   readonly calls?: string;
-  /** What is said about the initial state. */
+  /** The caption of the initial state. */
   readonly start: string;
-  /** For a wide screen, and for a phone. None for a run without pictures, whose list has all details. */
+  /** The pictures for a wide screen, and those for a phone. Absent for a run without pictures, whose list has all details. */
   readonly films?: readonly Film[];
   /** The space-time diagram, with the name and the place of each lane. */
   readonly diagram?: { readonly picture: Picture; readonly lanes: readonly LaneHead[] } | undefined;
@@ -66,7 +66,7 @@ export interface PlayerPage {
   };
 }
 
-/** The largest size of a page in bytes. Chats and issue trackers take larger files, but nobody waits for them. */
+/** The maximum size of a page in bytes. Chats and issue trackers accept larger files, but those load too slowly. */
 const bytesMax = 89_000;
 
 /**
@@ -122,7 +122,7 @@ ${diagramHtml(page)}${listHtml(page)}</div>
 ${repeat === undefined ? '' : `<footer>To repeat it: <code>${escaped(repeat)}</code></footer>\n`}`;
 }
 
-/** Where the page of a story stands, unless the lab is part of the site. */
+/** The links for the header of a story's page, unless the lab is part of the site. */
 export const storyPlace: HeaderPlace = { lab: '../index.html', current: 'Learn' };
 
 function storyBody(page: PlayerPage, course: NonNullable<PlayerPage['course']>): string {
@@ -169,14 +169,14 @@ function captionHtml(sentence: string, hues: NameHues): string {
   return pieces.join('').replace(/\n(.*)/s, ' <small>$1</small>');
 }
 
-/** Only a bad outcome has a color: the end of a run is no promise. */
+/** The outcome as HTML. Only a bad outcome is colored, because a single good run proves nothing. */
 function outcomeHtml({ outcome, isBad }: PlayerPage): string {
   return isBad
     ? `<span class="wrong">${iconHtml('cross')}${escaped(outcome)}</span>`
     : escaped(outcome);
 }
 
-/** The first picture. Its content has an element of its own, in which the program draws. */
+/** The first picture as HTML. Its content is in a separate element, which the page's script redraws. */
 function figureHtml({ films }: PlayerPage): string {
   const picture = films?.[0]?.[0]?.[0];
   if (picture === undefined) return '';
@@ -189,13 +189,13 @@ function figureHtml({ films }: PlayerPage): string {
 function diagramHtml({ diagram }: PlayerPage): string {
   if (diagram === undefined) return '';
   const { picture, lanes } = diagram;
-  // Many names take turns on two lines.
+  // With more than four lanes, their names alternate between two lines.
   const lines = lanes.length > 4 ? 2 : 1;
   const heads = lanes.map(({ name, x }, index) => {
     const place = `left: ${Math.round((100 * x) / picture.width)}%; grid-row: ${1 + (index % lines)}`;
     return `<b style="${place}">${escaped(name)}</b>`;
   });
-  // The list has the sentences that the titles would repeat.
+  // The diagram's tooltips are removed, because the list of steps has the same sentences.
   const drawn = svgText(pictureElement(picture, { id: 'spacetime' }))
     .replace(/>\n +</g, '><')
     .replace(/<title>[^<]*<\/title>/g, '');
@@ -256,7 +256,7 @@ function packed(films: readonly Film[], room: number): string {
       const drawn = (film[step] ?? []).map(({ content }) => numberOf(content.map(partOf)));
       size += 5 * drawn.length;
       if (size > room) {
-        // Nothing refers to the parts of this step.
+        // This step doesn't fit, so remove the pieces of markup that only it uses.
         for (const part of [...numbers.keys()].slice(known)) numbers.delete(part);
         break;
       }

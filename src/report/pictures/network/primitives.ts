@@ -21,7 +21,7 @@ import { thingSays, type DrawnThing } from './process-look.ts';
 /** Where the notes of a disc are: its state, its badge and its data. Other shapes have theirs below. */
 export type NoteSide = 'left' | 'right' | 'above' | 'below';
 
-/** The space that a layout gives to a thing. */
+/** The space that a layout gives to a process or resource. */
 export interface Slot {
   readonly side: NoteSide;
   readonly widthMax: number;
@@ -30,11 +30,11 @@ export interface Slot {
   readonly isOnRing: boolean;
   /** Whether it needs room for loops around its shape. */
   readonly hasLoops?: boolean;
-  /** The size that its shape has at least, so that peers are alike, and nothing grows and shrinks in a run. */
+  /** The minimum size of the shape, so that peers look alike and no shape changes its size during a run. */
   readonly size?: Dimensions;
 }
 
-/** A thing with what the run adds to its look. */
+/** A process or resource to draw, with its mark for a violation and its timers. */
 export interface ShownThing extends DrawnThing {
   /** Whether it is part of a violation. */
   readonly isMarked: boolean;
@@ -42,10 +42,10 @@ export interface ShownThing extends DrawnThing {
   readonly timers: string;
 }
 
-/** A drawn thing, with the center of its shape at the origin. */
+/** The drawing of a process or resource, with the center of its shape at the origin. */
 export interface Figure {
   readonly shape: Box;
-  /** Its shape with what encloses it, and each of its notes. */
+  /** The boxes of the shape, including its surroundings such as a ring, and of each of its notes. */
   readonly boxes: readonly Box[];
   readonly owned: readonly OwnedCell[];
   readonly content: readonly SvgElement[];
@@ -109,7 +109,7 @@ function markElement({ x, y, width }: Box, isRound: boolean): SvgElement {
   );
 }
 
-/** A thing in words, for those who can't see it. */
+/** Describes a process or resource for screen readers. */
 export function shownThingSays(thing: ShownThing): string {
   const timers = thing.timers === '' ? '' : `; timer ${thing.timers}`;
   return `${thingSays(thing)}${timers}${thing.isMarked ? '; part of a violation' : ''}`;
@@ -146,7 +146,7 @@ function notesOf(thing: ShownThing, slot: Slot) {
   };
 }
 
-/** A plain drum has room for its bar, and leaves the space below it to lines. */
+/** Whether the bar goes inside the shape. It does for an uncolored drum, which leaves the space below for lines. */
 function hasBarInside({ shape, hue, isFilled, bar }: DrawnThing): boolean {
   return bar !== undefined && shape === 'drum' && hue === 0 && !isFilled;
 }
@@ -219,12 +219,12 @@ function discName({ name }: DrawnThing, { isCompact, widthMax }: Slot) {
   return { text, size: isCompact ? 15 : 18, radius: usual };
 }
 
-/** What doesn't fit into a disc: its state, and a long name. */
+/** The texts that go beside a disc because they don't fit inside: the state, and a long name. */
 function discWords(thing: DrawnThing, slot: Slot): readonly Piece[] {
   const { name, isFilled, isUp, badge } = thing;
   const isStrong = isFilled && isUp;
   const face = isStrong ? typefaces[slot.isCompact ? 'strong' : 'name'] : typefaces.small;
-  // On a narrow ring, the fill and the badge have to say it all.
+  // On a phone, a ring has no room for the state's name, so only the fill and the badge show the state.
   const isLeftOut = slot.isCompact && slot.isOnRing && badge !== undefined;
   const room = Math.min(slot.widthMax, 150);
   const whole = nameIn(name, room, typefaces.strong);
@@ -289,7 +289,7 @@ const boxes = {
   sheet: { width: 156, height: 96, top: 12, bottom: 10 },
 };
 
-/** A value and the time that is left of it say what the state of a drum would. */
+/** Whether a drum can omit the name of its state, because it shows a value and a bar with the time left. */
 function isStateImplied({ shape, isUp, bar, values }: DrawnThing): boolean {
   return shape === 'drum' && isUp && bar !== undefined && values.length > 0;
 }
@@ -422,7 +422,7 @@ function outlineElements(thing: DrawnThing, box: Box): readonly SvgElement[] {
   ];
 }
 
-/** A block of ice with icicles. */
+/** Draws the block of ice with icicles that marks a paused process. */
 function frostElement({ x, y, width, height }: Box): SvgElement {
   const bottom = y + height;
   const icicles = [

@@ -27,7 +27,7 @@ export interface Drawing {
   readonly problems: readonly string[];
 }
 
-/** From 1 to 6, or 0 for neutral. */
+/** The number of a color, from 1 to 6, or 0 for neutral. */
 export type Hue = number;
 
 /** A process, or a resource that processes share. */
@@ -65,7 +65,7 @@ export interface DrawnBar {
   readonly text: string;
   readonly hue: Hue;
   readonly isRing: boolean;
-  /** The running timer that it shows, if any. */
+  /** The name of the running timer that the bar shows, if any. */
   readonly timer: string | undefined;
 }
 
@@ -79,9 +79,9 @@ export interface DrawnCells {
     readonly note: string;
     readonly hue: Hue;
     readonly isSettled: boolean;
-    /** The text of the entry that it has overwritten. */
+    /** The text of the entry that this cell has overwritten. */
     readonly replaces: string;
-    /** The id of the thing to which a line leads. */
+    /** The id of the cell's owner, to which a line is drawn. */
     readonly owner: string | undefined;
     /** The index of the cell to which an arrow leads. */
     readonly watches: number | undefined;
@@ -98,7 +98,7 @@ export interface DrawnValue {
   readonly isLost: boolean;
 }
 
-/** A line between two things, by their ids. */
+/** A line between two processes or resources, by their ids. */
 export interface DrawnLink {
   readonly from: string;
   readonly to: string;
@@ -108,7 +108,7 @@ export interface DrawnLink {
   readonly isArrow: boolean;
 }
 
-/** A loop around things, by their ids. */
+/** A loop around some processes, such as a quorum, by their ids. */
 export interface DrawnLoop {
   readonly around: readonly string[];
   readonly label: string;
@@ -243,7 +243,7 @@ function barOf(
   if (timer === undefined) return undefined;
   const left = ticks?.[timer];
   if (left === undefined) return { ...drawn, left: 0.75, text: '', timer };
-  // Until a timer fires, its process still acts on it: a key at 0 ms is still taken.
+  // A timer with no time left is still in effect until it fires: a key with 0 ms left is still taken.
   if (left === 0 && !isOverdue(cast.step, id, timer)) {
     return { ...drawn, left: 0.02, text: 'about to end', timer };
   }
@@ -316,11 +316,11 @@ export interface DrawnMessage {
   /** Its term, ballot, epoch or fencing token, if it has one. */
   readonly number: number | undefined;
   readonly hue: Hue;
-  /** A reply is hollow. */
+  /** Whether the message is a reply, which is drawn as a hollow dot. */
   readonly isReply: boolean;
-  /** What it says: `server3 confirms entry a`, or else its type and fields. */
+  /** The message in words, such as `server3 confirms entry a`, or else its type and fields. */
   readonly label: string;
-  /** What is true of it while it is on its way: `a heartbeat from server1`. Undefined if its sentence doesn't tell. */
+  /** A phrase for the message while it is in flight: `a heartbeat from server1`. Undefined if its sentence can't be turned into one. */
   readonly phrase: string | undefined;
 }
 
@@ -358,7 +358,7 @@ export function drawnMessage(
   };
 }
 
-/** The sentence of a delivery without its claim that the message has arrived. */
+/** Turns the sentence for a delivery into a phrase for the message in flight, which must not claim that it has arrived. */
 function phraseOf(sentence: string, sender: string, receiver: string): string | undefined {
   const after = (...starts: readonly string[]) => {
     const start = starts.find((one) => sentence.startsWith(one));
@@ -370,7 +370,7 @@ function phraseOf(sentence: string, sender: string, receiver: string): string | 
   return news ? `to ${receiver}: ${news}` : after(`${receiver} gets `, `${receiver} receives `);
 }
 
-/** Whether a message goes back to the sender of the request that caused it. What answers a reply, or goes to several, is a new request. */
+/** Whether a message goes back to the sender of the request that caused it. An answer to a reply, or a broadcast, counts as a new request. */
 function isReply(last: Step, envelope: Envelope): boolean {
   let wanted = envelope;
   let answers = 0;
@@ -380,7 +380,7 @@ function isReply(last: Step, envelope: Envelope): boolean {
     const { type } = wanted;
     const sent = changes.flatMap((one) => (one.kind === 'sent' ? one.message : []));
     if (!sent.some((one) => one.type === type && textOf(one) === textOf(wanted))) continue;
-    // The network repeats what a process has sent earlier.
+    // A step of the network, such as a duplication, only repeats a message, so keep looking for the step that sent it.
     if (action.kind !== 'deliver' && 'message' in action) continue;
     const isToAll = sent.filter((one) => one.type === type).length > 1;
     if (action.kind !== 'deliver' || action.from !== wanted.to || isToAll) break;
@@ -390,7 +390,7 @@ function isReply(last: Step, envelope: Envelope): boolean {
   return answers % 2 === 1;
 }
 
-/** A thing in words, for a description of the picture: `server1 is leader, term 2, log: a (settled) b`. */
+/** Describes a process or resource in words: `server1 is leader, term 2, log: a (settled) b`. */
 export function thingSays(thing: DrawnThing): string {
   const { name, state, isFrozen, badge, bar, cells, values, refusal, harm } = thing;
   const rows = cells.map(({ kind, label, items }) => {

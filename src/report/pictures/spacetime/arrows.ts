@@ -120,7 +120,7 @@ function lostEnd(grid: Grid, sent: SentMessage): End {
   const step = lifetime.lostIn as number;
   const row = grid.rows[step - 1] as StepRow;
   const order = vanishedIn(grid.plan, step).indexOf(index);
-  // The label of a loss names the message.
+  // A step that drops the message already has a label that names it, so the arrow needs none.
   if (order < 0)
     return { ...openEnd(grid, sent, { y: row.y, end: 'lost', endsIn: step }), label: undefined };
   const room = vanishedIn(grid.plan, step).length * lostRowHeight;
@@ -285,10 +285,10 @@ export function cutOffHeight(plan: DiagramPlan, step: number): number {
   return isOfProcess ? vanishedIn(plan, step).length * lostRowHeight : 0;
 }
 
-/** More lines of messages that never arrive would cross everything. */
+/** The maximum number of undelivered messages with full arrows. More arrows would cross the whole diagram. */
 const atEndMax = 4;
 
-/** An arrow over more steps would run along its lane. */
+/** An undelivered message counts as recent for this many steps. The arrow of an older message would be almost parallel to its lane. */
 const recentStepsMax = 12;
 
 /** The messages in flight at the end; in a network that keeps messages, those never received. */

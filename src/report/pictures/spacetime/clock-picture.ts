@@ -66,11 +66,11 @@ interface Frame {
   readonly height: number;
   /** The size of the picture along the lanes. */
   readonly length: number;
-  /** Its size across them. */
+  /** The size of the picture across the lanes. */
   readonly breadth: number;
   /** The least distance between two events of a lane. */
   readonly pace: number;
-  /** The size of the type of a clock. */
+  /** The font size of a clock. */
   readonly clockSize: number;
   /** The distance between two lanes. */
   readonly gap: number;
@@ -84,7 +84,7 @@ interface Frame {
 /** With less room between two events of a lane, their clocks would touch. */
 const spacingMin = 54;
 
-/** How much later an event is than the one before it, if that is on another lane and hasn't caused it. */
+/** The time between two consecutive events that are on different lanes and causally unrelated. */
 const lag = 0.3;
 
 /**
@@ -106,7 +106,7 @@ function timesOf({ events, messages }: ClockRun): ReadonlyMap<number, number> {
 function frameOf(run: ClockRun, { width, height = 440, steps = 0 }: ClockRoom): Frame {
   const { lanes } = run;
   const times = timesOf(run);
-  // About one of two steps is concurrent with the one before it.
+  // The estimate assumes that every second step is concurrent with the step before it.
   const duration = Math.max((steps * (1 + lag)) / 2, ...times.values(), 3.5);
   const head = Math.max(...lanes.map(headWidth));
   const isUpright = (width - head - 64) / duration < spacingMin || width < 520;
@@ -142,7 +142,7 @@ function descriptionOf({ lanes, events, picked, isShaded }: ClockRun): string {
   return `${whole} In the past of ${name}: ${count('past')}. In its future: ${count('future')}. Concurrent: ${count('concurrent')}.`;
 }
 
-/** The hatched ground, the two cones on it, and their names. */
+/** Draws the hatched background, the cones of the past and the future, and their names. */
 function regions(run: ClockRun, frame: Frame): readonly SvgElement[] {
   const { picked } = run;
   if (picked === undefined || !run.isShaded) return [];
@@ -172,7 +172,7 @@ function beyond({ length }: Frame, direction: Direction): number {
 /** Where a cone ends on each lane: just beyond its last event there, or outside the picture if it has none. */
 function edgesOf(run: ClockRun, picked: ClockEvent, frame: Frame, direction: Direction) {
   return run.lanes.map((_, index) => {
-    // The cone is about this wide where its own lane is next to the border.
+    // On its own lane, the cone extends one lane distance from the picked event.
     if (index === picked.lane) return frame.along(picked.step) + direction * frame.gap;
     const inside = run.events.filter(
       ({ lane, relation }) => lane === index && relation === (direction < 0 ? 'past' : 'future'),
@@ -233,7 +233,7 @@ function regionNames(
   });
   return ['Past', 'Concurrent', 'Future'].flatMap((name, index) => {
     const [widest] = borders
-      // Between the two cones, the picked event has its clock.
+      // The name of the concurrent region can't go on the picked event's lane, where that event's clock is.
       .filter(({ lane }) => index !== 1 || lane !== picked.lane)
       .map(({ isFirst, cuts }) => ({ isFirst, from: cuts[index] ?? 0, to: cuts[index + 1] ?? 0 }))
       .sort((one, other) => other.to - other.from - (one.to - one.from));
@@ -379,7 +379,7 @@ const rules: StyleRules = {
   '.backdrop': 'fill: var(--plate)',
   text: `font-family: ${fonts.sans}; fill: var(--ink)`,
   'g text': 'dominant-baseline: central',
-  // For the text of a slide around the diagram.
+  // This rule is for the bold text of a slide that contains the diagram.
   '.b': 'font-weight: 650',
   '.soft': 'fill: var(--ink-2)',
   '.hatch': 'stroke: var(--edge); opacity: 0.2',

@@ -52,7 +52,7 @@ export interface CompactDiagram extends Grid {
 
 /** The width of the step numbers. */
 const numbersWidth = 26;
-/** Narrower diagrams have no sentences. */
+/** The minimum width of a diagram that shows a sentence for each step. */
 const sentencesFrom = 800;
 /** Every step has one line of text. */
 const oneLine = { width: 0, height: 11, lines: [], size: fontSize, bold: false };

@@ -58,7 +58,7 @@ export interface Lane {
   readonly timers: Chip | undefined;
   /** The state of the process at the end of the lane. */
   readonly final: Chip | undefined;
-  /** In an illustration, its data and its log at the end. */
+  /** In an illustration, the data and the log of the process at the end of the trace. */
   readonly data?: readonly Chip[] | undefined;
   readonly stretches: readonly Stretch[];
 }
@@ -72,7 +72,7 @@ export interface Happening extends Point {
   readonly mark: Mark;
   readonly label: Label;
   readonly chips: readonly Chip[];
-  /** Only in an illustration. */
+  /** The notes on a mistake or on harm, below the step's sentence. Only illustrations have them. */
   readonly remarks?: readonly Remark[];
   /** A description of the step in one line, for a tooltip. */
   readonly says: string;
@@ -114,7 +114,7 @@ export interface StepRow {
 
 /** A partition: a strip between two neighboring lanes, or around one that can reach both sides. */
 export interface Cut extends Box {
-  /** The separated processes. */
+  /** A text that names the separated processes. */
   readonly says: string;
 }
 
@@ -144,7 +144,7 @@ export interface Spacetime {
   readonly gap: number;
   /** The vertical extent of the lanes. */
   readonly body: { readonly top: number; readonly bottom: number };
-  /** Whether this is one page of several. What leads beyond `body` is then cut off there. */
+  /** Whether this is one page of several. Arrows and lines that extend beyond `body` are then cut off. */
   readonly isPage?: true;
   /** Whether the trace shows that something can happen, and no violation. */
   readonly isWitness?: true;
@@ -155,7 +155,7 @@ export interface Spacetime {
   readonly arrows: readonly MessageArrow[];
   readonly timers: readonly TimerLine[];
   readonly cuts: readonly Cut[];
-  /** Only for a trace with a cycle. */
+  /** The bands around the stem and the cycle. Empty for a trace without a cycle. */
   readonly bands: readonly Band[];
   /** The explanations of the symbols used. */
   readonly legend: readonly { readonly mark: Mark; readonly at: Point; readonly label: Label }[];

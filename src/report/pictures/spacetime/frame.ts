@@ -57,7 +57,7 @@ export function diagramFoot(
   if (timers.some(isStopped)) marks.add('timerStopped');
   const dataBottom = chipsHeight(lanes.flatMap(({ data = [] }) => data));
   const y = Math.max(bottom + chipSizes.height, dataBottom) + pictureMargin;
-  // A line across all lanes is labeled.
+  // Steps that are drawn across all lanes have their own labels, so the legend leaves out their symbols.
   const used = (Object.keys(meanings) as Mark[]).filter(
     (mark) => marks.has(mark) && mark !== 'everywhere',
   );
@@ -81,7 +81,7 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
   const { trace, property } = plan;
   const { model, steps, cycle } = trace;
   const isWitness = showsWitness(property?.kind);
-  // The tick of a trace with stretches of time is no choice of the reader.
+  // If the trace has stretches of time, its tick is an internal choice, so the heading shows the declared tick.
   const hasStretch = trace.steps.some(({ action }) => stretchMs(action) !== undefined);
   const described = hasStretch ? withDeclaredTick(model) : model;
   return placeHeading(
@@ -116,7 +116,7 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
   );
 }
 
-/** An illustration has the correction beside its step. */
+/** The line of the heading about a mutation's mistake. An illustration leaves out the correction, which is beside the step. */
 function mistakeHeading({ mistake, trace: { model }, isIllustration }: DiagramPlan): string {
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
   if (mistake === undefined) return bug === undefined ? '' : `the bug: ${bug}`;
@@ -143,7 +143,7 @@ function messagesNote({
 
 /** A line of a heading without a position. */
 export interface HeadingText extends Omit<Heading, 'label'> {
-  /** An empty text is omitted. */
+  /** The text of the line. A line with an empty text is omitted. */
   readonly text: string;
 }
 

@@ -64,7 +64,7 @@ export function illustratedTexts(
 ): DiagramTexts {
   const end = endOf(trace);
   const hasData = trace.start.processes.some(({ id }) => lookTexts(end.looks, id).length > 0);
-  // A goal may recognize its run by any field, such as a counter. Only a violation has data to blame.
+  // A witness doesn't highlight the data that its goal read, which can be any field, such as a counter. Only a violation has data to blame.
   const isGoal = hasData && isNarrated(end.model) && showsWitness(property?.kind);
   const explanation = isGoal ? { ...given, reads: [], paths: [], observations: [] } : given;
   const reasons = reasonsOf(explanation);
@@ -152,7 +152,7 @@ function illustrateStep(
   const outcomes = outcomesOf(step);
   const says = withNames(onOneLine([sentence, ...outcomes].join('. ')), step.looks);
   const effects = chipsOf(describeStep(step, { detail: 'chips', reasons }).effects).filter(
-    // An outcome or the remark on the damage says what the monitor's new state means.
+    // The monitor's new state is left out if an outcome or a remark on the harm already explains it.
     ({ kind }) =>
       kind !== 'monitor' ||
       (outcomes.length === 0 && !remarks.some((remark) => remark.kind === 'harm')),
@@ -184,7 +184,7 @@ function illustrateStep(
   };
 }
 
-/** A message for which the protocol has a sentence goes without its fields when it is lost or copied, too. */
+/** The sentence for a step. A lost or duplicated message is named without its fields if the protocol has a sentence for it. */
 function sentenceOf({ model, taken }: TakenStep): string {
   const { action } = taken;
   const isWorded = 'from' in action && saysOf(model, { ...action, kind: 'deliver' });
@@ -192,7 +192,7 @@ function sentenceOf({ model, taken }: TakenStep): string {
   return action.kind === 'partition' ? `the network splits: ${partitionText(action)}` : sentence;
 }
 
-/** What looks say about a step beyond its process: a refusal, a majority that has more to tell than a badge, and a missed deadline. */
+/** Sentences for the outcomes of a step that the looks show: a refused message, a majority, and a missed deadline. */
 function outcomesOf(step: TakenStep): readonly string[] {
   const {
     taken: { action },
@@ -226,7 +226,7 @@ function hasNewData({ looks, before }: TakenStep): boolean {
   return earlier !== later;
 }
 
-/** The new state and data of a process. The reasons for the verdict stay, unless its look tells them. */
+/** The chips for the new state and data of a process. The values that explain the verdict are included, unless the process's look shows them. */
 function processChips(step: TakenStep, id: string, effects: readonly ChipText[]) {
   const { kind: actionKind } = step.taken.action;
   const [before, after] = [step.before, step].map((one) =>
@@ -244,7 +244,7 @@ function processChips(step: TakenStep, id: string, effects: readonly ChipText[])
     if (kind === 'observation') return !isTold && !(hasData && isNested(full));
     return kind === 'read' && !(isTold && isNested(full)) && !(isNew && saysSame(full, state));
   });
-  // A restart shows all that has survived the crash. A new state repeats the badge and the votes, whose changes may be folded.
+  // After a restart, show all data that has survived the crash. After a change of state, repeat the badge and the votes, because the steps that changed them may be folded.
   const known = dataTexts(step.before, id).filter(
     (line) => actionKind !== 'restart' || isOfResource(step, line),
   );

@@ -99,7 +99,7 @@ export function chipsHeight(chips: readonly Chip[]): number {
   return Math.max(0, ...chips.map(({ y, height }) => y + height + betweenChips));
 }
 
-/** A longer log loses its first entries. */
+/** The maximum number of log entries to draw. A longer log is shown without its first entries. */
 const entriesMax = 12;
 
 /** The entries of a log as rows of boxes, centered on x = 0. */
@@ -243,7 +243,7 @@ export function laneStateText({ state, paused }: ProcessRecord): string {
 /** The measured label and chips of a step. */
 export interface StepShapes extends Pick<StepTexts, 'says'> {
   readonly label: MeasuredLabel;
-  /** The step's lane is at x = 0, and the first chip at y = 0. */
+  /** The chips, positioned so that the step's lane is at x = 0 and the first chip at y = 0. */
   readonly chips: readonly Chip[];
   readonly remarks?: readonly { readonly kind: Remark['kind']; readonly label: MeasuredLabel }[];
 }
@@ -275,7 +275,7 @@ export function stepShapes({ says, label, step, chips }: StepTexts, gap: number)
 
 const reasonLinesMax = 10;
 
-/** A reason for the verdict may reach to the neighboring lanes, and continues in further chips. */
+/** The chips for a text that must not be cut, such as a reason for the verdict. They may reach the neighboring lanes, and a long text takes several. */
 export function wholeChips({ kind, full }: ChipText, gap: number): readonly ChipShape[] {
   const widthMax = 2 * (gap - beside - chipSizes.padding);
   return measureLabel(unquoted(full), { widthMax, linesMax: reasonLinesMax }).lines.map((line) => ({

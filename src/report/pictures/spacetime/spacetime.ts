@@ -112,7 +112,7 @@ export function spacetime(
   );
 }
 
-/** Words a trace with the names of the code, and with every field and timer. */
+/** The texts of a detailed diagram, which uses the names from the code and shows every field and timer. */
 function detailedTexts(
   trace: Trace,
   property: TraceProperty | undefined,

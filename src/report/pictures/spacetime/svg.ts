@@ -119,12 +119,12 @@ function contentOf(diagram: Spacetime): readonly SvgElement[] {
   ];
 }
 
-/** The mistake has a sign as well as a color, as in the terminal. */
+/** Draws the sign of a mutation's mistake, so that color isn't its only mark. The terminal has such a sign too. */
 function mistakeSign(x: number, y: number): SvgElement {
   return textElement('!', { x, y: y + 5, kind: 'mistake', anchor: 'middle', size: 15, bold: true });
 }
 
-/** Cuts off what leads to other pages. */
+/** Clips the arrows and lines that lead to other pages. */
 function windowOnto(steps: readonly SvgElement[], { width, body }: Spacetime): SvgElement {
   const { top: y, bottom } = body;
   const viewBox = [0, y, width, bottom - y].map(numberText).join(' ');

@@ -225,7 +225,7 @@ const wordsMax = 40;
 const widthWithWordsMax = 1800;
 const lineWidthMax = 230;
 const linesMax = 9;
-/** The space for the letter of its kind. */
+/** The space in a node for the letter that shows its kind of state. */
 const letterRoom = 14;
 
 /**

@@ -196,7 +196,7 @@ export interface DepthBar extends Box {
 export interface LegendEntry {
   readonly sign:
     'initial' | 'end' | 'violating' | 'frontier' | 'merged' | 'path' | 'cycle' | 'here' | 'kind';
-  /** The kind, for the symbol `kind`. */
+  /** The kind of states that this entry explains. Present if `sign` is `'kind'`. */
   readonly kind?: StateKind;
   readonly at: Point;
   readonly label: Label;
@@ -207,7 +207,7 @@ export interface GraphPicture {
   readonly width: number;
   readonly height: number;
   readonly heading: readonly Heading[];
-  /** Empty if there are too many states. */
+  /** The nodes. Empty if there are too many states to draw. */
   readonly nodes: readonly GraphPictureNode[];
   readonly edges: readonly GraphPictureEdge[];
   /** The labels of the layers. */
@@ -260,7 +260,7 @@ function furthest(graph: StateGraph, trace: Trace): readonly (readonly number[])
         ({ to }) => stateKey((graph.states[to] as { record: StateRecord }).record) === wanted,
       ),
     );
-    // Labels can differ in the order of message fields.
+    // Prefer edges with the same label, but accept others, because labels can differ in the order of message fields.
     const same = fitting.filter((edge) => edge.label === label);
     for (const { from, to } of same.length > 0 ? same : fitting) {
       if (!next.has(to)) next.set(to, [...(reached.get(from) ?? []), to]);
@@ -354,7 +354,7 @@ export function markPath(
   const edges = new Map<string, GraphPictureNode['onPath']>();
   for (const [index, state] of states.entries()) {
     const node = nodeOf[state] as number;
-    // A node that is also in the cycle is marked as such.
+    // A node that is on both the stem and the cycle is marked as part of the cycle.
     const is = index >= cycleStart ? 'cycle' : 'stem';
     nodes.set(node, nodes.get(node) === 'cycle' ? 'cycle' : is);
     if (index === 0) continue;

@@ -56,9 +56,9 @@ export interface GraphPictureOptions {
   readonly depthMin?: number | undefined;
 }
 
-/** Larger graphs are unreadable. */
+/** The maximum number of nodes to draw. Larger graphs are unreadable. */
 const nodesMax = 300;
-/** Larger graphs are merged only on request. */
+/** The states of a graph with more states than this are merged only on request. */
 export const statesToMergeMax = 3000;
 /** The width of the layer labels. */
 const depthsWidth = 62;
@@ -276,7 +276,7 @@ function wayOf({ from, to }: UnplacedEdge, nodes: readonly GraphPictureNode[]): 
     const y = Math.max(a.y, b.y) + bow;
     return [a, { x: a.x, y }, { x: b.x, y }, b];
   }
-  // To the right of the downward edge between the same nodes.
+  // The curve runs to the right of the downward edge between the same nodes.
   const aside = bow - down * 10;
   const a = over(start, 0.5);
   const b = under(end, 0.5);

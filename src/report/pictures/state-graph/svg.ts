@@ -76,7 +76,7 @@ function contentOf(
   ];
 }
 
-/** The font of the letters of kinds. */
+/** The font of the letter that shows a node's kind of state. */
 const letter = { size: nodeText.size, bold: true };
 
 /** Describes a node, including its symbols. */
@@ -245,7 +245,7 @@ const graphRules: StyleRules = {
   '.bar.violating': 'fill: var(--bad-soft); stroke: var(--bad)',
 };
 
-/** The colors of kinds, which are those of processes. */
+/** The color of each kind of state. These are the colors that other pictures use for processes. */
 const kindRules: StyleRules = Object.fromEntries(
   [1, 2, 3, 4, 5, 6, 7, 8].flatMap((colour) => [
     [`.kind-${colour} rect, .kind-${colour} circle`, `stroke: var(--process-${colour})`],
