@@ -3,7 +3,7 @@ import type { Change } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { TraceFileStep } from './trace-file.ts';
 
-/** A clock drifted in a step of its own. */
+/** A clock drift as earlier versions stored it: as a step of its own, instead of as a part of a tick. */
 interface EarlierDrift {
   readonly kind: 'drift';
   readonly process: string;
@@ -34,7 +34,7 @@ export function withDriftInTicks(steps: readonly StoredStep[]): readonly TraceFi
   });
 }
 
-/** The changes of a tick, which include those of the drift before it. */
+/** Merges the changes of an old file's drift step into those of the tick that follows it. */
 function joined(earlier: readonly Change[], changes: readonly Change[]): readonly Change[] {
   return changes.map((change) => {
     const first = earlier.find((other) => isSameField(other, change));

@@ -12,7 +12,7 @@ import type { Role } from '../../protocol/role.ts';
 import { withChangedRoles } from '../../protocol/server-crashes.ts';
 import type { ServerTraits, ServerVersion } from '../../protocol/server.ts';
 
-/** The earlier versions, from the oldest. Their stamps count from 1, and today's rules have the next number. */
+/** The earlier versions of the rules for servers, oldest first. Files record a version by its number from 1, and the current rules have the next number. */
 const versions: readonly ServerVersion[] = [
   'beforeConnections',
   'beforeRestoredWatches',
@@ -27,7 +27,7 @@ const currentStamp = versions.length + 1;
 /** The version of the rules that a trace or a link of a model records. Undefined without servers and sessions. */
 export function rulesStampOf({ processes }: Model): number | undefined {
   const affected = processes.find(followsServerRules);
-  // `faultline run` and logs have no connections, which is no version.
+  // The models of `faultline run` and of logs have no connections. That isn't a version of the rules, so they record none.
   if (affected === undefined || (affected.revivesSessions && !affected.rules)) return undefined;
   return affected.rules === undefined ? currentStamp : versions.indexOf(affected.rules) + 1;
 }
@@ -52,7 +52,7 @@ export function withStampedRules(protocol: Protocol, stamp: number): Protocol {
   );
 }
 
-/** The protocol of a model under each earlier version that makes a difference, newest first. Try these for a file without a stamp. */
+/** The protocol of a model under each earlier version of the server rules that affects it, newest first. Try these for a file without `serverRules`. */
 export function withEarlierServers({ protocol, processes, faults }: Model): readonly Protocol[] {
   const mayCrash = limitOf(faults.crash) > 0;
   const mayStop = mayCrash || limitOf(faults.pause) > 0;
@@ -82,9 +82,9 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
     const traits: ServerTraits = {
       ...withoutLag,
       connection: connection && { ...connection, repeatsRequests: true },
-      // Messages and watches survived a crash of the server, and a request could see an overdue key.
+      // In that version, messages and watches survived a crash of the server, and a request could see an overdue key.
       ...(isAtMost('beforeCrashes') && { connection: undefined, expiresOnRequest: undefined }),
-      // A restart closed no connection and reset the timers, and a reply could precede its write.
+      // In that version, a restart closed no connection and reset the timers, and a reply could precede its write.
       ...(isAtMost('beforeRestarts') && {
         withRestarts: undefined,
         storesTimers: false,

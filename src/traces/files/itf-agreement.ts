@@ -36,7 +36,7 @@ export interface ItfDifference {
 
 /** The part of a process that a trace can refer to. */
 export interface KnownProcess extends Pick<ProcessRecord, 'id' | 'role' | 'context'> {
-  /** Whether its chart has these states. Accepts XState's state value or a part of it. */
+  /** Whether the process's chart has these states. Accepts XState's state value or a part of it. */
   readonly hasState: (value: unknown) => boolean;
 }
 
@@ -115,7 +115,7 @@ export function agreementsWith(
 interface NamedProcess {
   /** The index of the process. */
   readonly at: number;
-  /** Its value in the trace. */
+  /** The value of the process in the ITF trace. */
   readonly own: ItfValue;
 }
 
@@ -174,7 +174,7 @@ function processDifferences(says: ItfValue, actual: ProcessRecord): readonly Itf
       case 'paused':
         return differences(value, actual.paused ?? false, where);
       case 'ahead':
-        // It follows from the other data, and older traces count it differently.
+        // `ahead` isn't compared: it follows from the other data, and older traces count it differently.
         return [];
       case 'alive':
       case 'role':
@@ -214,7 +214,7 @@ function keyDifferences(
   return fields.flatMap(([key, value]) => differences(value, actual[key], `${place}.${key}`));
 }
 
-/** Compares lists without their order. In a set, duplicates don't count either. */
+/** Compares two lists, ignoring their order. In a set, duplicates don't count either. */
 function bagDifferences(
   says: ItfValue,
   actual: readonly unknown[],

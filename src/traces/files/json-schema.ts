@@ -1,4 +1,4 @@
-// Not in trace-schema.ts, because the lab loads that file, and this would add 5 kB to it.
+// This function isn't in trace-schema.ts, because the lab loads that file, and it would add 5 kB.
 
 /**
  * The JSON Schema of trace files (draft 2020-12), for editors and other programs.

@@ -117,7 +117,7 @@ export function linkIn(hash: string): Link | undefined {
   };
 }
 
-/** Without a stage, the lesson starts at its first one. */
+/** Reads the lesson and the stage of a link. Without a stage, the lesson starts at its first stage. */
 function lessonIn(text = ''): Link['lesson'] {
   const [, id, stage = 0] = /^([^.]+)(?:\.(\d{1,3}))?$/.exec(text) ?? [];
   return id === undefined ? undefined : { id, stage: Number(stage) };
@@ -141,7 +141,7 @@ function valuesIn(query: string): ReadonlyMap<string, string> {
   return found;
 }
 
-/** The valid numbers at the start of a trace. */
+/** Reads the numbers of a link's trace, up to the first invalid one. */
 function numbersIn(text = '0'): readonly number[] {
   const numbers: number[] = [];
   for (const part of text.split('.')) {
@@ -268,7 +268,7 @@ export function choicesOf(protocol: Protocol, settings: Settings): ModelChoices 
   };
 }
 
-/** The partitions of a model, and some that the reader has added. */
+/** The partition fault of a model, extended by the partitions that the user has drawn in the lab. */
 function partitionWith(
   { processes, faults: { partition } }: Model,
   budget: number | undefined,
@@ -353,7 +353,7 @@ function makes(settings: Settings, model: Model): boolean {
 /** A text that is the same for models with the same choices. */
 export function choicesKey(model: Model): string {
   const { parameters, network, faults, time } = withDeclaredTick(model);
-  // A default horizon follows from the rest.
+  // The horizon is left out, because a default horizon follows from the other choices.
   return JSON.stringify([
     parameters,
     network,
@@ -408,7 +408,7 @@ function budgetChoices(
     linkedBudgets.flatMap(({ kind, name, ...linked }) => {
       const max = budgets[name];
       if (linked.part !== part || max === undefined) return [];
-      // A choice replaces a budget of the network, but is merged with any other.
+      // A chosen budget under `network` replaces the declared one, so its other fields are copied here. Budgets under `faults` are merged later.
       return [[name, { ...(part === 'network' && budgetOf(plain, kind)), max }]];
     }),
   );

@@ -37,7 +37,7 @@ export interface ReplayedItf {
   readonly violated: TraceProperty | undefined;
   /** The variables of the trace that name nothing in the model, so that they weren't compared. */
   readonly notCompared: readonly string[];
-  /** The names that a variable can have. */
+  /** The variable names that would be compared with the model. */
   readonly comparable: readonly string[];
 }
 
@@ -137,7 +137,7 @@ function knownProcesses(system: System): readonly KnownProcess[] {
   }));
 }
 
-/** The states to find. */
+/** The states of an ITF trace, as conditions that a path through the model has to meet. */
 interface Wanted {
   /** The conditions on each state, in order. */
   readonly agreements: readonly (readonly Agreement[])[];
@@ -155,7 +155,7 @@ interface Path {
   readonly cycleStart: number | undefined;
 }
 
-/** A state of the model on a path. */
+/** A state of the model on a candidate path, with a link to its predecessor. */
 interface Stop {
   readonly state: KeyedState;
   /** The previous state and the action. Undefined for an initial state. */
@@ -168,7 +168,7 @@ interface Stop {
   readonly before: Stop | undefined;
 }
 
-/** The state with the fewest differences. */
+/** The state of the model that differs least from an unmatched state of the trace. */
 interface Nearest {
   readonly stop: Stop;
   readonly differences: readonly ItfDifference[];

@@ -73,7 +73,7 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
       try {
         return verifiedTrace(earlier, file, property);
       } catch (other) {
-        // A file without a property is meant to lead to an error.
+        // A file without a property is meant to lead to an error in the spec, so that error is the result.
         if (property === undefined && !isUnfit(other)) throw other;
       }
     }
@@ -108,7 +108,7 @@ function verifiedTrace(model: Model, file: TraceFile, property: NamedProperty | 
   return trace;
 }
 
-/** The trace of a file. Undefined if it doesn't show the property. */
+/** Replays a file in a system. Undefined if the trace doesn't violate or witness the file's property. */
 function replayed(
   system: System,
   file: TraceFile,
@@ -149,7 +149,7 @@ function modelFor(protocol: Protocol, file: TraceFile): Model {
   const { mutation, network, faults, time = untimed, ticksPerError } = file;
   const parameters = { ...legacyValues(protocol.parameters), ...file.parameters };
   const plain = modelOf(withRoomFor(protocol, parameters), { parameters, mutation });
-  // The chart of a ready-made server depends on who can crash, which an option may have changed.
+  // The chart of a ready-made server depends on which processes can crash, which an option may have changed.
   const model = plain.processes.some(({ server }) => server)
     ? withServersUnder(plain, faults)
     : plain;
@@ -159,7 +159,7 @@ function modelFor(protocol: Protocol, file: TraceFile): Model {
   validateFailures({ roles, processes: model.processes, network, faults, time: limited });
   const hasOwnClocks = file.start.now !== undefined && time.horizon === undefined;
   const described = { ...model, network, faults, time, ...(hasOwnClocks && { clocks: {} }) };
-  // A cycle with a fault needn't return to its state if another property makes states record that fault.
+  // Only the trace's own property may make states record faults. Otherwise, a cycle with a fault might not return to its first state.
   const own = protocol.properties[file.property?.name ?? ''] ?? {};
   return withFlags(
     { ...described, ...(ticksPerError !== undefined && { ticksPerError }) },

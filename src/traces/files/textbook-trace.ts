@@ -12,7 +12,7 @@ import { textbookRunsOf } from '../simulation/told-run.ts';
 import { replayTrace } from './replay.ts';
 import { traceToJson, type AboutTrace } from './trace-file.ts';
 
-/** Where a run begins. */
+/** The model and the initial state in which a run begins. */
 type RunStart = Pick<Trace, 'model' | 'initial'>;
 
 /**
@@ -49,7 +49,7 @@ export function firstFittingRun(
   return undefined;
 }
 
-/** The model of a trace with the parameters that its sequel needs. Undefined if it has them, or if they make no valid model. */
+/** The model of a trace, with the parameters that the protocol needs to continue it until the damage shows. Undefined if the model has them already, or if they are invalid. */
 function modelOfSequel(trace: Trace): Model | undefined {
   const { protocol, parameters: own, mutation, network, faults, time } = trace.model;
   const sequel = trace.cycle ? undefined : protocol.freePlay?.sequel?.(endOf(trace).view);

@@ -39,7 +39,7 @@ export type TraceFile = Readonly<{
   network: Network;
   /** The faults that the model allows. */
   faults: Faults;
-  /** Left out where timers may fire at any moment. */
+  /** The timing of the model. Left out if timers may fire at any moment. */
   time?: Time | undefined;
   /** If the trace has shorter ticks than the check: how many of them one clock can gain or lose in one error. */
   ticksPerError?: number | undefined;
@@ -59,9 +59,9 @@ export type TraceFile = Readonly<{
   steps: readonly TraceFileStep[];
   /** The number of steps before the cycle, which repeats forever. */
   cycleStart?: number | undefined;
-  /** Of a counterexample to a refinement: the steps as the abstract protocol sees them. */
+  /** For a counterexample to a refinement: the steps as the abstract protocol sees them. */
   abstract?: AbstractTrace | undefined;
-  /** Of a counterexample to `linearizable`: the calls and their answers. */
+  /** For a counterexample to `linearizable`: the calls and their answers. */
   history?: readonly CallInterval[] | undefined;
 }>;
 
@@ -285,8 +285,7 @@ export function specialValue(value: {
     });
     return { kind: 'map', entries };
   }
-  // Quint and Apalache can't write some values, such as the set of all integers. Those that
-  // Faultline can't write are numbers.
+  // The value is unserializable. Faultline writes numbers that aren't integers this way, and Quint and Apalache write values such as the set of all integers.
   const number = Number(inside);
   return Number.isNaN(number) ? { kind: 'unknown' } : { kind: 'number', number };
 }
@@ -356,7 +355,7 @@ function encoded(value: unknown): unknown {
   if (value === undefined) return { [valueKey]: 'undefined' };
   if (Object.is(value, -0)) return { [valueKey]: '-0' };
   const inside = within(value, encoded);
-  // A record of the chart may have the key, too.
+  // A record in the chart's data may have the key `#value` itself, so it is wrapped to escape it.
   return isRecord(inside) && Object.hasOwn(inside, valueKey) ? { [valueKey]: inside } : inside;
 }
 
@@ -367,7 +366,7 @@ function decoded(value: unknown): unknown {
   return inside === '-0' ? -0 : within(inside, decoded);
 }
 
-/** Applies a function to each part. Returns the same object if none changes. */
+/** Applies a function to each item of a list or field of a record. Returns the same object if nothing changes. */
 function within(value: unknown, change: (part: unknown) => unknown): unknown {
   if (Array.isArray(value)) return all(value as readonly unknown[], change);
   if (!isRecord(value)) return value;

@@ -102,7 +102,7 @@ export function linkToTrace(
   });
   if (followed.steps < steps.length) return undefined;
   const { session } = followed;
-  // This stepper has seen nothing but the trace, so its indices are those of a link.
+  // This stepper has expanded only the states of the trace, so it numbers actions as a stepper that opens the link will.
   const [start, ...choices] = branchOf(session).map(({ choice }) => choice);
   const run = cycle === undefined ? session : withCycle(session, cycle);
   return linkWith(settings, run, { initial: start ?? 0, choices, lesson: undefined });
@@ -124,10 +124,10 @@ export function linkTextTo(trace: Trace, spec: string): string | undefined {
 
 /** The run of a link. */
 export interface OpenedLink {
-  /** Those of the link that are still valid. */
+  /** The settings of the link that are still valid. */
   readonly settings: Settings;
   readonly session: Run;
-  /** What could not be restored. */
+  /** An error for each part of the link that could not be restored. */
   readonly problems: readonly FaultlineError[];
 }
 
@@ -142,7 +142,7 @@ export function openLink(given: Protocol, link: Link): OpenedLink {
   return earlier.problems.length === 0 || isLonger ? earlier : opened;
 }
 
-/** The protocol before it declared which processes a fault would spare. A link that added the fault could hit any process. */
+/** The protocol without the declarations that spare processes from a fault. In links from before such a declaration, an added fault could hit any process. */
 function withoutSparing(protocol: Protocol): Protocol {
   return { ...protocol, faultsFor: (parameters) => withoutUnused(protocol.faultsFor(parameters)) };
 }
@@ -163,7 +163,7 @@ function openWithRoles(protocol: Protocol, link: Link): OpenedLink {
   );
 }
 
-/** Opens a link that doesn't say which rules its roles have followed. */
+/** Opens a link that has no `serverRules`, by trying earlier rules for its roles and servers. */
 function withoutStamp(protocol: Protocol, link: Link, opened: OpenedLink): OpenedLink | undefined {
   return (
     withEarlierRoles(protocol, link, opened, withoutGivingUp) ??
@@ -293,7 +293,7 @@ function changed(what: string): FaultlineError {
   );
 }
 
-/** The model of the first valid settings. The last ones have to be valid. */
+/** Tries the settings in order, and returns a stepper for the first that make a valid model, with the errors of those before. Throws if the last settings are invalid too. */
 function firstValid(
   modelOf: (settings: Settings) => Model,
   [settings, ...others]: readonly [Settings, ...Settings[]],

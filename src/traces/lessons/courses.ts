@@ -8,7 +8,7 @@ export interface Course {
   readonly about: string;
   /** In order. A lesson is in at most one course. */
   readonly steps: readonly CourseStep[];
-  /** The id of the story that stands for the course as a moving picture. */
+  /** The id of the story that is shown as the course's animated picture. */
   readonly picture: string;
 }
 
@@ -22,10 +22,10 @@ export interface CourseStep {
   readonly title: string;
 }
 
-/** Where a lesson stands in its course. */
+/** The position of a lesson in its course. */
 export interface PlaceInCourse {
   readonly course: Course;
-  /** The number of its step, from 1. */
+  /** The number of the lesson within its course, from 1. */
   readonly number: number;
   /** The next step, or the first one of the next course. Undefined at the end of the last course. */
   readonly next: (CourseStep & { readonly course: Course }) | undefined;

@@ -143,7 +143,7 @@ function followedStage(stage: Exclude<Stage, AskStage>, path: readonly Step[]): 
       const [isReachedAtOnce, isReached] = [path[0] as Step, end].map((step) =>
         isGoalReached(stage, momentOf(step)),
       ) as [boolean, boolean];
-      // A story without parts ends where it starts.
+      // A story without parts has no steps, so its goal may hold from the start.
       const hasSteps = stage.kind === 'do' || stage.parts.length > 0;
       return { isReachedAtOnce: isReachedAtOnce && hasSteps, isReached, length };
     }

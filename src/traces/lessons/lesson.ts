@@ -63,7 +63,7 @@ interface AnyStage {
   readonly keeps?: readonly string[];
   /** In a lesson with a `diagram`, the step, from 1, that is picked until the learner picks another. By default, the latest. With 0, nothing is shaded until then. */
   readonly picks?: number;
-  /** Whether `because` tells of harm or of a protocol that is stuck, so that its plate is not green. */
+  /** Whether `because` describes harm or a stuck protocol, so that the lab doesn't show it in green. */
   readonly endsBadly?: boolean;
   /** Replaces the `looks` of the lesson from this stage on, for example to show a badge once it has been explained. */
   readonly looks?: Readonly<Record<string, LessonLook<View>>>;
@@ -278,7 +278,7 @@ interface LessonLook<SeenView> extends Omit<ProcessLook, 'state'> {
 export function lesson<Roles extends RoleRecord | RolesFunction>(
   declaration: Omit<Lesson<View<RolesIn<Roles>, ParametersIn<Roles>>>, 'kind'>,
 ): Lesson {
-  // From here on, roles are looked up by name, so their specific types end here.
+  // From here on, roles are looked up by name, so the lesson no longer needs their specific types.
   return { kind: 'lesson', ...declaration } as unknown as Lesson;
 }
 
@@ -322,7 +322,7 @@ export function splitHeadline(
 /** A lesson, or an entry for it in a list, which has only the number of its stages. */
 type Sortable = Pick<Lesson, 'number'> & { readonly stages: readonly Stage[] | number };
 
-/** Sorts lessons by their numbers. Those without one come first: of the protocol as it is, and then of its bugs. */
+/** Sorts lessons by their numbers. Lessons without a number come first: those about the correct protocol, and then those about its mutations. */
 export function compareLessons(one: Sortable, other: Sortable): number {
   const rankOf = ({ number, stages }: Sortable) =>
     number ?? (typeof stages !== 'number' && stages[0]?.mutate ? -1 : -2);

@@ -17,7 +17,7 @@ export interface Advice {
    * reached, or if the search was cut off.
    */
   readonly lostAt: number | undefined;
-  /** Whether that proof has left out the runs beyond the `constraint` of the protocol. */
+  /** Whether the proof that the goal is out of reach covers only the runs within the protocol's `constraint`. */
   readonly isInBounds?: boolean;
   /** A solution from the learner's state or else from an earlier one. Undefined if none was found. */
   readonly way: Path | undefined;
@@ -25,7 +25,7 @@ export interface Advice {
 
 /** Moves that solve a task. */
 interface Path {
-  /** The number of the learner's steps that it keeps. */
+  /** The number of the learner's steps that the solution keeps. */
   readonly from: number;
   readonly actions: readonly Action[];
 }
@@ -39,9 +39,9 @@ export interface TutoredTask {
 /** Whether a search that has found this many states is cut off. */
 type SearchLimit = (states: number) => boolean;
 
-/** The most states on the ways along the author's solution. */
+/** The maximum number of states for the search that follows the author's solution. */
 const authorsStatesMax = 2000;
-/** The most states of a search beyond the bounds. It rarely succeeds, and the learner waits for it. */
+/** The maximum number of states for a search beyond the protocol's `constraint`. It rarely succeeds, and the learner waits for it. */
 const beyondStatesMax = 300;
 
 /**
@@ -84,7 +84,7 @@ export function leavesBounds(stepper: ModelStepper, from: Int32Array, to: Int32A
   try {
     return !stepper.isWithinBounds(to) && stepper.isWithinBounds(from);
   } catch {
-    // The learner can make the move all the same. A check reports the error.
+    // The constraint has thrown an error. The learner can still make the move, and a check reports the error.
     return false;
   }
 }
@@ -109,21 +109,21 @@ function solutionLabels({ lesson, stage }: TutoredTask): readonly string[] {
   return [...stageStart(lesson, stage).steps, ...(lesson.stages[stage] as DoStage).solution];
 }
 
-/** The end of a path. A {@link Step} would cost ten times as much, because it describes all of its moves. */
+/** A node of the search for a solution: a state, with the path to it. A {@link Step} would cost ten times as much, because it describes all of its moves. */
 interface Node {
   readonly slots: Int32Array;
   readonly before: Node | undefined;
   readonly action: Action | undefined;
   readonly depth: number;
-  /** On a way along the author's solution, the number of its moves that were made or left out. */
+  /** In the search along the author's solution: how many of that solution's moves were made or skipped. */
   readonly passed?: number;
   violated?: readonly string[];
 }
 
-/** The end of a solution, or why there is none. */
+/** The result of a search for a solution: its last node, `none` if no solution exists, or `cut off` if the search couldn't finish. */
 type Outcome = Node | 'none' | 'cut off';
 
-/** The moves that a search tries at the end of a path. */
+/** Returns the successors that a search tries after a node. */
 type Moves = (node: Node) => readonly Node[];
 
 /** The fields of a {@link Moment} that the state doesn't determine. */
@@ -160,7 +160,7 @@ class TaskSearch {
     this.#mayBeGoal = compileGoal(stepper, this.#stage.goal);
   }
 
-  /** Tries all moves, for a solution that ends before a depth. */
+  /** Searches all moves for a shortest solution that ends before `depthEnd`. */
   shortestWay(start: Node, isEnough: SearchLimit, depthEnd = Infinity): Outcome {
     const movesOf = (node: Node) => (node.depth + 1 < depthEnd ? this.#moves(node) : []);
     const seen = new Set<string>();
@@ -241,7 +241,7 @@ class TaskSearch {
     }
   }
 
-  /** Paths with the same key have the same solutions. */
+  /** A key for a path. Two paths with the same key can be continued to the goal in the same ways. */
   #keyOf(node: Node): string {
     const read = this.#read;
     return [

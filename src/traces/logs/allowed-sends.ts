@@ -12,18 +12,18 @@ import type {
 import type { EventData } from '../../engine/system/action.ts';
 import type { Explanation } from './explain-event.ts';
 
-/** How many of its last receipts a process can still answer. */
+/** The number of most recently received messages that a process can still reply to. */
 const receiptsMax = 256;
 
 /** The fields of messages that log rules have not compared, as paths such as `appended.index`. */
 export interface UncheckedFields {
-  /** The log has them, but the protocol doesn't. */
+  /** The fields that the log has, but the protocol doesn't. */
   readonly ignored: readonly string[];
-  /** The protocol has them, but the log doesn't. */
+  /** The fields that the protocol has, but the log doesn't. */
   readonly assumed: readonly string[];
 }
 
-/** A receipt, with the type and receiver of each reply so far. */
+/** A message that a process has received, with the type and receiver of each reply so far. */
 export interface OpenReceipt extends LoggedReceipt {
   readonly replies: readonly string[];
 }
@@ -111,7 +111,7 @@ export function withoutUnsent(
   };
 }
 
-/** Notes the receipt that has led to an explanation, so that the receiver can reply later. */
+/** Records a received message in an explanation of the log, so that the receiver can reply later. */
 export function withReceipt(
   explanation: Explanation,
   receiver: ReferenceProcess,
@@ -154,7 +154,7 @@ function sortKeys(_: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
-/** The message has the key of its logged form, by which its receipt finds it, and the content that the chart understands. */
+/** Puts a logged message in flight. Its key comes from the logged form, so that the logged receipt finds it. Its content is the form that the chart understands. */
 function withInFlight(
   model: Model,
   explanation: Explanation,

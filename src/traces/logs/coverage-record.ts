@@ -51,7 +51,7 @@ export interface CoverageRecord {
 }
 
 const localStatesMax = 10_000;
-/** How many steps of logs are remembered as seen. */
+/** The maximum number of steps of a log to remember, so that they aren't computed again. */
 const seenMax = 100_000;
 
 /**
@@ -74,7 +74,7 @@ export class VisitedParts {
     this.#locals = new Map(model.processes.map(({ role }) => [role, new LocalStateHashes()]));
   }
 
-  /** For the steps of a {@link LogFollower} that has taken no events yet. */
+  /** Makes a collector for the steps of a {@link LogFollower} that has taken no events yet. */
   static ofLog(model: Model): VisitedParts {
     const visited = new VisitedParts(model);
     for (const process of model.processes) {

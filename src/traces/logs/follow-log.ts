@@ -20,24 +20,24 @@ export interface Unexplained {
   readonly why: string;
   /** The actions that the process could have taken instead. */
   readonly allowed: readonly string[];
-  /** Whether it is the receipt of a message that no process has sent so far. */
+  /** Whether the event is the receipt of a message that no process has sent so far. */
   readonly isEarly: boolean;
-  /** Present if a limit has ended the search for an explanation: what a behavior beyond that limit would need. */
+  /** Present if a limit has ended the search for an explanation. It says what an explanation beyond that limit would have to assume. */
   readonly limit?: string;
 }
 
 /** The maximum number of steps between two events of a process that are assumed to be missing in a log. */
 const unloggedMax = 10;
-/** The same for events that are explained again. */
+/** Like {@link unloggedMax}, for when earlier events are explained again. */
 const unloggedAgainMax = 3;
 /** The maximum number of explanations that are followed at the same time. */
 const explanationsMax = 64;
-/** By how many events an event of another machine may have happened earlier. */
+/** The maximum number of events by which an event may be moved earlier, because logs of different machines aren't ordered exactly. */
 const movedMax = 32;
-/** How many events an explanation may be reconsidered later. */
+/** The number of recent events whose explanation can still be revised. */
 const reconsideredMax = 256;
 
-/** Which explanations with missing steps are searched for. */
+/** Options for the search for explanations that assume steps which are missing in the log. */
 interface MissingSearch {
   readonly isLast: boolean;
   readonly isGood: (explanation: Explanation) => boolean;
@@ -137,7 +137,7 @@ export class LogFollower {
     );
   }
 
-  /** If a limit has ended the last search for another explanation: what a behavior beyond that limit would need. */
+  /** If a limit has ended the last search for another explanation: what an explanation beyond that limit would have to assume. */
   get limit(): string | undefined {
     return this.#isCutOff ? 'the log leaves out more steps than were tried' : undefined;
   }
@@ -229,11 +229,11 @@ export class LogFollower {
     );
   }
 
-  /** Looks for another explanation if all of these violate a property that was not violated before. */
+  /** Looks for another explanation of the log if every explanation in `found` violates a property that held before. */
   #withoutViolation(found: readonly Explanation[], event: LoggedEvent): readonly Explanation[] {
     const isGood = (one: Explanation) => this.#isGood(one);
     if (found.length === 0 || found.some(isGood)) return found;
-    // Only the timers of another process may keep a property true, for example when a lease ends.
+    // Try missing steps of all processes: the property may hold only because another process's timer has fired, as when a lease ends.
     const processes = this.model.processes.map(({ id }) => id);
     const others = this.#reconsider(event, isGood, processes);
     return others.length > 0 ? others : found;
@@ -264,7 +264,7 @@ export class LogFollower {
     return false;
   }
 
-  /** Whether an explanation violates only what was violated before. */
+  /** Whether an explanation of the log violates no property that held before the current event. */
   #isGood({ violated }: Explanation): boolean {
     return violated.every((name) => this.#best.violated.includes(name));
   }
@@ -274,12 +274,12 @@ export class LogFollower {
     this.#settle(0);
   }
 
-  /** Passes on the steps of all events except the last ones, and forgets them. */
+  /** Passes the steps of all events but the last `eventsLeft` to `onStep`, and forgets them. */
   #settle(eventsLeft: number): void {
     const onStep = this.#onStep;
     if (onStep === undefined) return;
     const until = (this.#best.path?.events ?? 0) - eventsLeft;
-    // Many at once: the way back to them is long.
+    // Steps are passed on in batches, because reaching them means walking back through all later events.
     if (until < this.#settled + eventsLeft) return;
     const settled: Path[] = [];
     for (let part = this.#best.path; part && part.events > this.#settled; part = part.before) {
@@ -346,7 +346,7 @@ export class LogFollower {
     for (const event of [...missed, { kind: 'crashed', process: id } as const, start]) {
       const taken = this.#take(event, undefined);
       if (!isExplained(taken)) {
-        // The start may be tried again, once a message that it missed was sent.
+        // Restore the follower's state, because the `started` event may be tried again once a message that it needs has been sent.
         this.#explanations = explanations;
         this.#recent = recent;
         if (record === undefined) this.#records.delete(id);

@@ -78,7 +78,7 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
     ...choices,
     network: {
       ...choices.network,
-      // A real network carries a repeated message twice.
+      // A real network delivers a message twice if it is sent twice, so a `set` becomes `unordered`.
       ...(network.order === 'set' && network.delivery !== 'keeps' && { order: 'unordered' }),
       ...Object.fromEntries(unlimited),
     },

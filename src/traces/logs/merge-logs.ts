@@ -44,7 +44,7 @@ export class LogMerger {
     const queue = this.#waiting.get(event.process);
     if (queue !== undefined) {
       queue.push(event);
-      // Its first event still waits, and nothing has happened since.
+      // The first queued event of this process still waits, and nothing has happened that could unblock it.
       return queue.length > waitingMax ? this.end() : undefined;
     }
     const early = this.#try(event, this.#waits);
@@ -67,7 +67,7 @@ export class LogMerger {
     }
   }
 
-  /** Takes the first event that has any explanation, however unlikely. Returns why none has. */
+  /** Takes the first waiting event that has any explanation, however unlikely. If no event has one, returns the reason. */
   #takeAnyWaiting(): Unexplained | undefined {
     let first: Unexplained | undefined;
     const waiting = [...this.#waiting];
@@ -85,7 +85,7 @@ export class LogMerger {
     return first;
   }
 
-  /** Whether the sender that a process waits for can log nothing more before this process goes on. */
+  /** Whether the sender that a process waits for is itself blocked until this process continues. */
   #isSenderStuck(process: ProcessId): boolean {
     const passed = new Set<ProcessId>();
     for (let id = process; !passed.has(id);) {
@@ -143,13 +143,13 @@ export function traceOfLog(
     const all = complete(new LogFollower(model, { unlogged, isExact }), events);
     return { follower, isWhole: all.every((event) => isExplained(follower.take(event))) };
   };
-  // Only the steps of the charts themselves can be replayed, so they are preferred.
+  // Try without the protocol's log rules first, because only the exact steps of the charts can be replayed.
   const exact = follow(true);
   const byRules = exact.isWhole || model.protocol.logs === undefined ? exact : follow(false);
   const { follower } = byRules.isWhole ? byRules : exact;
   const reference = new Reference(model, startTime);
   const { initial, steps } = follower;
-  // Actions have no times, so those of a log with clocks can't be taken again.
+  // Actions don't record times, so the trace of a log with clocks is built from its states instead of being replayed.
   const usesStates = follower !== exact.follower || events.some(({ now }) => now !== undefined);
   let state = (usesStates ? steps[0]?.before : undefined) ?? reference.start(initial);
   const start = reference.record(state);
@@ -160,7 +160,7 @@ export function traceOfLog(
   return { model, initial, ...stepsThrough(model, [start, ...after], follower.path) };
 }
 
-/** The log with the steps that crashes have kept out of it, each before its crash. */
+/** Completes a log with the steps that were stored but not logged before a crash, each inserted before its crash. */
 function complete(follower: LogFollower, events: readonly LoggedEvent[]): readonly LoggedEvent[] {
   const all: LoggedEvent[] = [];
   for (const event of events) {

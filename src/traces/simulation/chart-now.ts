@@ -15,7 +15,7 @@ export interface ChartNow {
   readonly isUp: boolean;
   /** The paths of the active states and their ancestors; empty while the process is down. */
   readonly active: ReadonlySet<string>;
-  /** The paths that were active when the process crashed; empty while it is up. */
+  /** The paths of the states that were active when the process crashed. Empty while it is up. */
   readonly lost: ReadonlySet<string>;
   /** The transitions and states that the step went through. */
   readonly taken: ReadonlySet<string>;
@@ -25,7 +25,7 @@ export interface ChartNow {
   readonly ways: ReadonlyMap<string, readonly number[]>;
 }
 
-/** What the charts after a step depend on. */
+/** The data of a step from which the state of each process's chart is computed. */
 interface Charted {
   readonly model: Model;
   readonly state: StateRecord;

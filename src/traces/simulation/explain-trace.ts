@@ -13,13 +13,13 @@ import { firstMistake, type Mistake } from './mistake.ts';
 import { toldRun, type ToldRun } from './told-run.ts';
 import type { PropertyKind } from '../../protocol/property.ts';
 
-/** What only the model can tell about a trace and its property. */
+/** The facts about a trace and its property that can only be found by running the model. */
 export interface TraceExplanation {
   /** For a refinement, the steps of the abstract protocol. */
   readonly abstract?: AbstractTrace | undefined;
   /** The calls that a `linearizable` monitor has heard. */
   readonly calls?: readonly CallInterval[];
-  /** The data that the property has read at the end. Files don't have it. */
+  /** The data that the property has read at the end of the trace. Trace files don't store it. */
   readonly reads?: readonly DataRead[];
   /** The paths of the values that the property has read, down to the fields of records. */
   readonly paths?: readonly KeyPath[];
@@ -38,7 +38,7 @@ export interface TraceExplanation {
 /** The most steps of a trace that are replayed for an explanation. */
 const retracedMax = 2000;
 
-/** The most steps of a trace that gets looks. A look may read the whole run in each step. */
+/** Looks are only evaluated for traces of up to this many steps, because a look may read the whole run in each step. */
 const lookedMax = 300;
 
 /**
@@ -91,7 +91,7 @@ function explainReads(trace: Trace, name: string): TraceExplanation {
   );
   const names = monitorsRead(paths);
   const monitors = model.monitors.filter(({ id }) => id === name || names.has(id));
-  // The memory of a `linearizable` monitor is not the author's.
+  // The context of a `linearizable` monitor is Faultline's own bookkeeping, so it isn't shown.
   const memories = monitors
     .filter(({ chart }) => monitorRules.get(chart.config)?.kind !== 'history')
     .flatMap(({ id }) => {
@@ -115,7 +115,7 @@ function explainReads(trace: Trace, name: string): TraceExplanation {
   };
 }
 
-/** Lists some items, or none if the spec throws an error. The trace is still worth showing then. */
+/** Collects the items of an iterable. If the spec throws an error, the list is empty, so that the trace can still be shown. */
 function listedOrNone<Item>(items: () => Iterable<Item>): readonly Item[] {
   try {
     return [...items()];

@@ -28,7 +28,7 @@ export type Mistake = { readonly step: number } & (
 export interface Conduct {
   /** The process after the step. */
   readonly process: ProcessRecord;
-  /** Its messages and observations, as far as they differ in the other protocol. */
+  /** The messages and observations of the process, as far as they differ between the mutation and the correct protocol. */
   readonly emitted: readonly EventData[];
   readonly looks: StateLooks;
 }
@@ -54,12 +54,12 @@ export function firstMistake(end: Step, stuckFrom = Infinity): Mistake | undefin
       timerMistake(shared, found) ?? found ?? shared.slice(stuckFrom).flatMap(omissionsAfter)[0]
     );
   } catch {
-    // The run is still worth showing.
+    // The search for the mistake has failed, but the run can be shown without it.
     return undefined;
   }
 }
 
-/** A missing timer or another delay is the mistake if the run differs in nothing else, or first in its timing. */
+/** Finds a step in which the mutation lacks a timer or uses another delay. That counts as the mistake only if the run differs in nothing else, or first differs in its timing. */
 function timerMistake(shared: readonly Step[], later: Mistake | undefined): Mistake | undefined {
   const action = later?.kind === 'impossible' ? later.action : undefined;
   if (later !== undefined && action?.kind !== 'tick' && action?.kind !== 'timeout')
@@ -74,14 +74,14 @@ function timerMistake(shared: readonly Step[], later: Mistake | undefined): Mist
   return undefined;
 }
 
-/** A mutation that takes the durable data of a process needs a crash first. That crash isn't the mistake. */
+/** Moves the mistake from a crash to the later restart with amnesia. A mutation that erases durable data needs a crash first, but that crash isn't the bug. */
 function lostDisk(found: Mistake, path: readonly Step[]): Mistake | undefined {
   if (found.kind !== 'excluded' || found.action.kind !== 'crash') return undefined;
   const restart = path.slice(found.step).find(({ taken }) => taken && 'amnesia' in taken.action);
   return restart && { kind: 'excluded', step: restart.depth, action: restart.taken!.action };
 }
 
-/** The same step in the correct protocol, or how it differs. The step before it must have a twin. */
+/** The same step in the correct protocol, or the mistake by which it differs. The previous step must exist in the correct protocol too. */
 const twinOf = memoize((step: Step): Step | Mistake | undefined => {
   if (!step.isTaken()) return twinOfStart(step);
   const before = twinOf(step.before) as Step;
@@ -111,13 +111,13 @@ function exclusionAfter({ depth, model, state }: Step, action: Action): Mistake 
   return isOvertaken ? { ...mistake, overtaken: first.type } : mistake;
 }
 
-/** A mutation with a broken chart has other faults only to show the bug. Otherwise, its faults are the bug. */
+/** Whether the mutation changes a chart. If so, its faults only serve to show the bug. Otherwise, its faults are the bug. */
 function hasBrokenChart({ protocol, mutation = '' }: Model): boolean {
   const { charts, durable } = protocol.mutations[mutation] ?? {};
   return Object.keys({ ...charts, ...durable }).length > 0;
 }
 
-/** Undefined if the mutation counts time in another way, so that the steps of the two protocols don't correspond. */
+/** A stepper for the model without its mutation. Undefined if the mutation counts time differently, so that the steps of the two don't correspond. */
 const correctStepper = memoize((model: Model) => {
   if (hasBrokenChart(model)) return new ModelStepper(withoutMutation(model, 'charts'));
   const mutated = withDeclaredTick(model);
@@ -134,7 +134,7 @@ function twinOfStart(start: Step): Step | Mistake | undefined {
   const same = all[start.choice];
   const difference = same && differenceOf(start, same);
   if (same && !(difference && hasBrokenChart(start.model))) return same;
-  // The choices of inputs come first. Only the numbers of their variants, such as early crashes, depend on the charts.
+  // The initial states for the choices of inputs come first, with the same numbers in both models. Only later ones, such as those with early crashes, depend on the charts.
   const isNumberedAlike =
     start.choice < start.model.starts.length || all.length === start.stepper.starts.length;
   return isNumberedAlike ? difference : all.find((one) => !differenceOf(start, one));
@@ -145,7 +145,7 @@ function stepAfter(before: Step, action: Action): Step | undefined {
   return found && before.after(found.choice, found.taken);
 }
 
-/** Of the points of a crash, or the orders of a list, that have the same result, a model lists only one. */
+/** Finds an action of the correct protocol with the same result as a step. A model lists only one of several crash points, or orders of a list, that have the same result. */
 function equalVariant(before: Step, step: TakenStep): Step | undefined {
   const { action } = step.taken;
   if (action.kind !== 'crash' && !('received' in action)) return undefined;
@@ -179,7 +179,7 @@ function differenceOf(step: Step, twin: Step, agrees = hasStateAndData): Mistake
   return undefined;
 }
 
-/** A field or a region that only the mutation has is no mistake yet: the mistake is the step that uses it. */
+/** Whether a process has the state and context that it has in the correct protocol. An extra field or region of the mutation is ignored: the mistake is the step that uses it. */
 function hasStateAndData(actual: ProcessRecord, { state, context }: ProcessRecord): boolean {
   return (
     withoutEach(statePaths(state), statePaths(actual.state)).length === 0 &&
@@ -199,10 +199,7 @@ function emitted(step: Step, process: string): readonly EventData[] {
   return emissions.map(({ event }) => jsonData({ ...event, from: process }) as EventData);
 }
 
-/**
- * The events of the types and receivers in which two lists differ. If only their order differs, the messages of a queue
- * that this affects.
- */
+/** The events in which two lists differ, compared by type and receiver. If only the order differs, the messages of a queue whose order is affected. */
 function unshared(model: Model, one: readonly EventData[], other: readonly EventData[]) {
   const odd = [...withoutEach(one, other), ...withoutEach(other, one)];
   const isOdd = (event: EventData) =>

@@ -84,7 +84,7 @@ function stateAfter(system: System, initial: number, choices: readonly number[])
   return choices.reduce((slots, choice) => stepAt(system, slots, choice)?.slots ?? slots, start);
 }
 
-/** Returns the constraint, but accepts the first state. */
+/** Wraps the constraint so that it accepts the state in which the search starts. */
 function startingInside(inside: StateTest): StateTest {
   let isFirst = true;
   return (words, offset) => {

@@ -39,7 +39,7 @@ function* replayedObservations({ model, initial, start, steps }: Trace, types: r
     policy: strictPolicy(),
   };
   const reference = new Reference({ ...model, monitors: [...model.monitors, recorder] });
-  // The recorder tells more orders of first steps apart, so later initial states can have other numbers.
+  // The extra monitor distinguishes more orders of the first steps, which can renumber the initial states. So the start is found by its data.
   const isStart = (candidate: ReferenceState) => {
     const { processes, monitors = [] } = reference.record(candidate);
     return isSameData([processes, monitors.slice(0, -1)], [start.processes, start.monitors]);

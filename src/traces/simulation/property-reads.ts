@@ -114,7 +114,7 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
     });
     return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
   } catch {
-    // The trace itself is still worth showing.
+    // If the spec throws an error, the trace is shown without the data that the property read.
     return [];
   }
 }
@@ -191,7 +191,7 @@ export function readCauses({ model, state, view, before, violated }: Judged): Re
   return causes;
 }
 
-/** A step invariant that reads a value in both states looks for a change. If it finds one, the unchanged values are no cause. */
+/** The values that explain a violation. If a step invariant reads a value in both states and finds it changed, the unchanged values are left out. */
 function tellingReads({ before, here }: Reads): readonly ReadValue[] {
   const earlier = new Map(before.map(({ path, value }) => [path, value]));
   const unchanged = here.filter(

@@ -11,7 +11,7 @@ import { Step } from './step.ts';
  * A run is immutable; every change returns a new one.
  */
 export interface Run {
-  /** Parents come before their children. */
+  /** All steps of the tree. Parents come before their children. */
   readonly nodes: readonly Step[];
   /** The last node of the current branch. */
   readonly tip: number;
@@ -19,7 +19,7 @@ export interface Run {
   readonly selected: number;
   /** Cycles, by the last node of their branch. */
   readonly cycles: ReadonlyMap<number, TraceCycle>;
-  /** The reader's names for branches, by their last node. */
+  /** The names that the user has given to branches, by the last node of each branch. */
   readonly names: ReadonlyMap<number, string>;
   /** The last nodes of deleted branches, which can be restored. */
   readonly deleted: ReadonlySet<number>;

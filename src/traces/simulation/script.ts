@@ -22,7 +22,7 @@ export type WrittenStep =
 
 /** A run in writing, from an initial state on. Links, trace files, and the stages of lessons are scripts. */
 export interface Script<Written extends WrittenStep = WrittenStep> {
-  /** What the run is of. By default, the protocol with its default parameters. */
+  /** The choices that make the run's model. By default, the protocol with its default parameters. */
   readonly model?: ModelChoices;
   /** The index of the initial state. 0 by default. */
   readonly initial?: number;
@@ -129,7 +129,7 @@ export interface RunChoices extends RunTiming {
   readonly choices: readonly number[];
 }
 
-/** The last retraced path of each stepper. */
+/** Caches the last path that {@link choicesTo} has retraced for each stepper. */
 const retraced = new WeakMap<ModelStepper, Retraced>();
 
 /**

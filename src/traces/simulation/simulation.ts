@@ -43,7 +43,7 @@ export class Simulation {
     return this.#last.state;
   }
 
-  /** Unlike a step, a simulation throws the errors of the spec. */
+  /** The enabled actions. This throws the errors of the spec, which `Step.enabled` would only record in `problem`. */
   get #enabled(): readonly Enabled[] {
     return this.#stepper.enabled(this.#last.slots);
   }

@@ -3,7 +3,7 @@ import { isRecord } from '../../protocol/records.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 
-/** The one of its role's `inputs` from which a process starts. It gets the same one when it restarts. */
+/** The entry of its role's `inputs` from which a process starts. The process gets the same input when it restarts. */
 export interface ChosenInput {
   /** The name of the process. */
   readonly process: string;

@@ -107,7 +107,7 @@ export function graphRun(model: Model, statesMax: number): SearchRun {
 export function graphFound(run: SearchRun, model: Model, judge: boolean): StateGraph {
   for (;;) {
     const graph = graphNow(run, model, judge);
-    // The properties may be the first to tell merged states apart.
+    // Evaluating the properties may show that merged states differ after all. The search then has to start again.
     if (!run.restartIfRefuted()) return graph;
     while (run.advance(statesPerSlice));
   }

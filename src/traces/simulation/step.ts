@@ -50,7 +50,7 @@ import {
 
 /** Where a step is in its run. */
 interface StepPlace {
-  /** Its index in the run. */
+  /** The index of the step in its run. */
   readonly id: number;
   readonly before: Step;
   readonly taken: TraceStep & Effects;
@@ -78,7 +78,7 @@ export type TakenStep = Step & Pick<StepPlace, 'before' | 'taken'>;
  */
 export class Step {
   readonly model: Model;
-  /** The index in its run. */
+  /** The index of the step in its run. */
   readonly id: number;
   /** The step before; undefined for an initial state. */
   readonly before: Step | undefined;
@@ -344,10 +344,7 @@ export class Step {
     return this.#truths ?? [];
   }
 
-  /**
-   * The last steps of the path, for which a value isn't known yet. Callers loop over them, because a recursion would be
-   * too deep for a long run.
-   */
+  /** The last steps of the path for which a cached value isn't known yet. Callers loop over them, because recursion would overflow the stack on a long run. */
   #pathSince(known: (step: Step) => unknown): readonly Step[] {
     const path: Step[] = [];
     for (const step of backwards(this)) {
@@ -430,7 +427,7 @@ function* backwards(last: Step): Iterable<Step> {
 /** How the processes of a state look, by their ids, and what they share. */
 export interface StateLooks {
   readonly processes: Readonly<Record<string, ProcessLook>>;
-  /** The names of their states, for looks without a `state`. */
+  /** The names of the processes' states, for looks without a `state`. */
   readonly stateNames?: Readonly<Record<string, string>>;
   readonly resource: SharedResource | undefined;
   /** Why the protocol can't make progress, if it can't. */
@@ -474,7 +471,7 @@ function looksOf(step: Step): StateLooks {
 
 function pastStepOf(step: TakenStep): PastStep {
   const { action } = step.taken;
-  // A set delivers a duplicate at once.
+  // In a `set` network, a duplication delivers the message immediately, so it counts as a delivery.
   const handled = step.isDelivery ? ({ ...begunIn(action), kind: 'deliver' } as Action) : action;
   const event = handledEvent(handled);
   return {

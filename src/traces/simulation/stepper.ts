@@ -111,7 +111,7 @@ export class ModelStepper {
   readonly #system: System;
   readonly #sink = new Successors();
   readonly #tests: ReadonlyMap<string, PathEndTest>;
-  /** Compiled on first use. */
+  /** The liveness properties by name, compiled on first use. */
   readonly #liveness = new Map<string, CompiledLiveness>();
 
   constructor(given: Model, recheck?: RecheckOptions) {

@@ -5,7 +5,7 @@ import { scriptOfScenes, type TextbookRun } from '../../protocol/textbook-run.ts
 import { fitsAction } from './script.ts';
 import { endOf } from './step.ts';
 
-/** The words of a textbook run, for a trace that takes its steps. */
+/** The title and the scenes of a textbook run, for a trace that takes its steps. */
 export interface ToldRun {
   readonly title: string;
   /** The number of the step that violates the property. The run may go on until the damage shows. */

@@ -11,10 +11,10 @@ import { networkBetween, shareQueue } from '../../protocol/server.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { Step, TakenStep } from './step.ts';
 
-/** One message of a run. It is the same object in every step, which tells it apart from equal ones. States can't. */
+/** One message of a run. It is the same object in every step, which distinguishes it from equal messages. States can't make that distinction. */
 export interface TrackedMessage {
   readonly envelope: Envelope;
-  /** The same for equal messages. */
+  /** A key that is the same for equal messages. */
   readonly key: string;
   /** The number of the step that sent or duplicated it; 0 if it was in flight initially. */
   readonly sentIn: number;
@@ -24,15 +24,15 @@ export interface TrackedMessage {
 
 /** What a step does to messages. */
 export interface Traffic {
-  /** The messages that it sends, and the copy that it makes. For an initial state, those in flight. */
+  /** The messages that the step sends or duplicates. For an initial state, the messages in flight. */
   readonly sent: readonly TrackedMessage[];
-  /** The message that it delivers. It stays in flight if the network keeps messages. */
+  /** The message that the step delivers. It stays in flight if the network keeps messages. */
   readonly received?: TrackedMessage;
   /** The message that overtakes the earlier ones in its queue. */
   readonly overtaking?: TrackedMessage;
-  /** The messages that it loses, including those that a partition drops when they are sent. */
+  /** The messages that the step loses, including those that a partition drops when they are sent. */
   readonly lost: readonly TrackedMessage[];
-  /** The messages in flight after it, in sending order or, in a FIFO network, in queue order. */
+  /** The messages in flight after the step, in sending order or, in a FIFO network, in queue order. */
   readonly inFlight: readonly TrackedMessage[];
 }
 
@@ -56,7 +56,7 @@ export function trafficOf(step: Step): Traffic {
   const inFlight = [...step.before.traffic.inFlight];
   const sent = messagesIn(changes, 'sent').map((envelope) => made(envelope));
   const gone = messagesIn(changes, 'gone').map((envelope) => made(envelope));
-  // A message that only gains a mark stays the same message.
+  // A restart or a reordering can change an internal mark of a message. That looks like a removal and a send, but it is the same message.
   if (['restart', 'reorder'].includes(begunIn(action).kind))
     for (const marked of [...sent]) if (remove(gone, marked)) remove(sent, marked);
   const copies: TrackedMessage[] = [];
@@ -98,7 +98,7 @@ export function trafficOf(step: Step): Traffic {
   };
 }
 
-/** What a step begins with. A process that crashes during a step has already received its message. */
+/** The action that a step begins with: for a crash during a step, the interrupted action, whose message was already received. */
 export function begunIn(action: Action): Action {
   return action.kind === 'crash' ? (action.during?.action ?? action) : action;
 }
