@@ -53,11 +53,11 @@ import type { Search } from '../check/result.ts';
 const bytesMax = 2 ** 30;
 /** After a violation, a check looks for others in this many states. */
 const statesAfterViolation = 200_000;
-/** With a limit on states, searches take turns for this much work: about half a minute. */
+/** The work budget of a check with a limit on states, which its searches share. It takes about half a minute. */
 const workMax = 30_000_000;
-/** The same for a check that has to end within seconds. */
+/** The work budget of a check that has to end within seconds. */
 const quickWorkMax = 3_000_000;
-/** The plain search has this many states before others take turns with it. */
+/** The number of states that the plain breadth-first search may find before other searches take turns with it. */
 const plainStatesMax = 2_000_000;
 /** A search for a complete bound ends at this many timeouts and stimuli, or at this many states. */
 const boundLimits = { eventsMax: 100, statesMax: 50_000 };
@@ -119,7 +119,7 @@ export async function findAnswer(
     const { checked, texts } = await checkFurther(protocol, own, statesMax !== undefined, tell);
     whole = { ...whole, checked };
     ofTurns.push(...texts);
-    // The model has all runs with fewer failures.
+    // The full model includes all runs with fewer failures, so their searches are no longer needed.
     if (checked.ending === 'complete') others.length = 0;
   }
   whole = await withCompleteBound(whole, others);
@@ -134,7 +134,7 @@ export async function findAnswer(
     ...(isCut || isHarmed() || others.length === 0 ? [] : [assumed]),
   ];
   const worst = worstFound([whole, ...others]);
-  // A search that has assumed repairs says less about liveness than one of the same model that doesn't.
+  // The searches with a further pause or partition assume that it ends. For liveness, they don't count as a check of that model.
   const covered = others.flatMap((one) => {
     const { word, line } = headlineOf(one, []);
     const { budgets } = one.settings;
@@ -157,7 +157,7 @@ interface FullSearch extends Searched {
   readonly checked: CheckedModel;
 }
 
-/** Adds the runs that can all be checked to a search without an answer. "The first 100,000 states" tells a reader little. */
+/** If a search has no answer, adds a bound within which all runs can be checked. "The first 100,000 states" tells a reader little. */
 async function withCompleteBound(
   whole: FullSearch,
   others: readonly Searched[],
@@ -181,13 +181,13 @@ function firstLeftOut(searches: readonly Searched[]): Pick<Headline, 'leftOut'> 
   return leftOut === undefined ? {} : { leftOut };
 }
 
-/** Whether a model has no violation, and is small enough for a further failure. One that needed a reduction would then take minutes. */
+/** Whether a model has no violation, and is small enough to be checked with one more failure. A model that needed a reduction would then take minutes. */
 function allowsFurther(whole: Searched & { readonly checked: CheckedModel }): boolean {
   const { isReduced = false, options } = whole.checked;
   return isExhausted(whole) && !(isReduced && options.statesMax === plainStatesMax);
 }
 
-/** Says so if a model that was too large for the plain search holds, but further failures were not tried. */
+/** Adds a note to the headline if a model holds, but was too large to try further failures. */
 function withUntried(headline: Headline, whole: Searched, isAlone: boolean): Headline {
   const isUntried = isAlone && isProven(whole) && furtherFailures(whole.model).length > 0;
   if (headline.word !== 'No' || !isUntried) return headline;
@@ -221,7 +221,7 @@ function withRepairs(protocol: Protocol): Protocol {
   return { ...protocol, properties: Object.fromEntries(properties) };
 }
 
-/** It isn't if the protocol has failures that depend on one that is left out. */
+/** Whether the settings make a valid model. They don't if they leave out a failure that another failure depends on. */
 function isPossible(protocol: Protocol, settings: Settings): boolean {
   try {
     modelFor(protocol, settings);
@@ -259,7 +259,7 @@ export async function checkModel(
   options: LabSearchOptions,
   { wanted, ...slices }: SliceOptions<CheckProgress> & { readonly wanted?: string | undefined },
 ): Promise<CheckedModel> {
-  // The usual order names no search.
+  // Breadth-first is the lab's default, so it leaves the choice of the search to the check.
   const search = options.search === 'breadth-first' ? undefined : options.search;
   const asked = { ...choicesOf(protocol, settings), ...options, search, ...slices };
   const first = await checkWith(protocol, asked);
@@ -287,7 +287,7 @@ async function checkWith(
   work = asked.statesMax && (asked.statesMax > statesAfterViolation ? workMax : quickWorkMax),
 ): Promise<ExplainedCheck> {
   const options = { ...asked, bytesMax, agesFirst: true };
-  // Few models need more than the plain search.
+  // The other searches are loaded on demand, because few models need more than the plain search.
   const policies = async () =>
     (await import('../check/schedule/portable-policies.ts')).portablePolicies;
   const search: Search = (model) => runSchedule(model, options, { policies, workMax: work });
@@ -345,7 +345,7 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
 function chosenBoundOf(result: ExplainedCheck): ChosenBound | undefined {
   if (result.offer === undefined) return undefined;
   const { scope, ...accept } = result.offer;
-  // A browser has no zones, and the text for `leftOut` gives that reason.
+  // If only time was bounded, the text for `leftOut` already gives the reason: a browser has no zone search.
   const isOnlyTime = scope.grid !== undefined && result.growth.length === 0;
   return {
     scope: forPage(scopeText(result, scope)),
@@ -354,7 +354,7 @@ function chosenBoundOf(result: ExplainedCheck): ChosenBound | undefined {
   };
 }
 
-/** A text of the command, with the lab's quotation marks and its commas in numbers. */
+/** Adapts a text of the command line to the page: curly quotes instead of backticks, and commas in numbers. */
 function forPage(text: string): string {
   return text.replaceAll(/`(.+?)`/g, '“$1”').replaceAll(/(?<=\d) (?=\d{3}\b)/g, ',');
 }

@@ -59,7 +59,7 @@ function offerThemes(): void {
     try {
       localStorage.setItem(themeKey, dataset.theme === systemTheme() ? 'auto' : dataset.theme);
     } catch {
-      // The choice then lasts until the page is closed.
+      // If storage is blocked, the chosen theme lasts until the page is closed.
     }
   };
 }
@@ -83,7 +83,7 @@ function offerControls(): void {
   all('ol')[0]?.classList.add('played');
 }
 
-/** Chooses the film for the width of the window, and makes room for the longest caption. */
+/** Chooses the set of pictures that suits the width of the window, and makes room for the longest caption. */
 function fit(): void {
   film = films.at(innerWidth <= 640 ? -1 : 0);
   const [width, height] = film?.size ?? [];

@@ -26,10 +26,10 @@ class ProtocolLab extends HTMLElement {
         (entries) => {
           if (entries.some(({ isIntersecting }) => isIntersecting)) this.#playStage(picture);
         },
-        // A short run would be over before it is in view.
+        // Wait until part of the figure is visible, or a short run would end before it is in view.
         { threshold: 0.3 },
       );
-      // The page comes first.
+      // Let the host page finish loading first.
       if (document.readyState === 'complete') this.#seen.observe(this);
       else window.addEventListener('load', () => this.#seen?.observe(this), { once: true });
     } else this.#offer(root, picture);
@@ -89,7 +89,7 @@ class ProtocolLab extends HTMLElement {
     frame.src = this.#address;
     frame.addEventListener('load', () => {
       this.#takeTheme();
-      // The reader has asked for the lab, but not for the stage.
+      // Only the full lab takes the focus, because the reader has clicked to open it. A figure starts by itself.
       if (!this.#isStage) frame.focus();
     });
     return frame;

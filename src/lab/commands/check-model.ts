@@ -53,7 +53,7 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
       announcement.value = `Check finished: ${verdictText(now.checked)}.`;
       const searched = { model: shown.model, checked: now.checked };
       const worst = worstFound([searched]);
-      // A model that holds is no answer yet: one more failure may be enough.
+      // A pass doesn't answer "Can it go wrong?" yet, because one more failure may break the protocol.
       if (worst === undefined) return;
       const take = () => loadFound(worst.property);
       stopLooking();
@@ -62,21 +62,21 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
         model: shown.model,
         offer: { word: 'Watch', take },
       };
-      // The reader may have taken steps in the meantime, and a lesson has its own.
+      // Don't replace the run if the reader has taken steps in the meantime, or if it belongs to a lesson.
       const isFree = open.value?.session === shown.session && lessonPlace.value === undefined;
       if (!worst.isKnown && isFree) take();
     }),
   );
 }
 
-/** A check that starts by itself ends within seconds. */
+/** The limit on states for a check that starts automatically, so that it ends within seconds. */
 const quickStatesMax = 100_000;
-/** The milliseconds before it starts, so that the page is drawn first, and a reader can change the model again. */
+/** The milliseconds before an automatic check starts, so that the page is drawn first, and the reader can change the model again. */
 const restMs = 600;
 
 let stopLooking = () => {};
 
-/** The answer for a model: that of its check, or else the one that is recorded for an unchanged bundled protocol. */
+/** The answer to "Can it go wrong?" for a model: the result of its check, or else the recorded answer for an unchanged bundled protocol. */
 export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
   const { entry, model } = shown;
   if (verdict.value?.model === model) return verdict.value;
@@ -107,10 +107,7 @@ export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
   };
 }
 
-/**
- * The answer to show while that of a model is not known. If the reader has only added processes to a bundled protocol or
- * raised its bounds, it is the recorded answer, which names its size. For a removed rule, it is the known bug.
- */
+/** The answer to show until the open model has been checked. If the reader has only added processes to a bundled protocol or raised its bounds, it is the recorded answer, which names its size. For a mutation, it is the known bug. */
 export function withRecordedAnswer(shown: OpenModel, unknown: ShownAnswer): ShownAnswer {
   const { entry, model, settings } = shown;
   if (unknown.word !== 'Not known yet' || entry.opening === undefined) return unknown;

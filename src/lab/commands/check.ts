@@ -97,7 +97,7 @@ interface Hint {
   readonly model: Model;
   /** Stops the search; undefined once it has ended. */
   readonly stop?: () => void;
-  /** Its result or, off its path, what to do. */
+  /** The result of the search or, once the reader has left the path that it found, what to do next. */
   readonly text: string;
   /** For each state on the path to the violation, the label of the next step, and how far it is. */
   readonly steps?: readonly {

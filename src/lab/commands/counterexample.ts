@@ -181,10 +181,7 @@ export function endAttempt(): void {
 export type CounterexampleAttempt = Avoiding &
   (
     | {
-        /**
-         * `asked`: the reader has not changed anything yet. `stuck`: no action is possible, and the property is not
-         * violated.
-         */
+        /** `asked`: the reader has not changed anything yet. `stuck`: no action is possible, and the property is not violated. */
         readonly kind: 'asked' | 'underway' | 'avoided' | 'stuck' | 'violated';
         /** The length of the branch, or of its part up to the violation. */
         readonly steps: number;
@@ -221,11 +218,11 @@ export interface BranchCycle {
   /** The number of steps before the cycle, and in total. */
   readonly start: number;
   readonly end: number;
-  /** The properties that require something which never happens. */
+  /** The liveness properties that wait for something that never happens in the run. */
   readonly unmet: readonly string[];
   /** The properties that the run violates under their fairness assumptions. */
   readonly violated: readonly string[];
-  /** The properties that it would violate without fairness assumptions. */
+  /** The properties that the run would violate without their fairness assumptions. */
   readonly spared: readonly string[];
   readonly neverTaken: readonly NeverTaken[];
 }

@@ -28,11 +28,11 @@ export interface Draft {
 export type DraftResult =
   | { readonly kind: 'checking' }
   | { readonly kind: 'good'; readonly says: string }
-  /** Some states are unchecked. */
+  /** The draft has no violation so far, but some states are unchecked. */
   | {
       readonly kind: 'open';
       readonly says: string;
-      /** Whether a check without these limits would reach more of them. */
+      /** Whether a check without the draft's limits would reach more states. */
       readonly canContinue: boolean;
     }
   | {

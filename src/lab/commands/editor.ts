@@ -36,7 +36,7 @@ export async function openFile(createEditor: CreateEditor): Promise<void> {
   if (codeEditor.value !== undefined) return;
   const { name, path, text } = await askServer('read', {});
   const draft = await claimDraft(path);
-  // A second click may have been faster.
+  // A second click may have created the editor while the file was being read.
   if (codeEditor.peek() !== undefined) return;
   ownFileName.value = name;
   ownPath = path;
@@ -54,7 +54,7 @@ export async function openFile(createEditor: CreateEditor): Promise<void> {
   });
   effect(highlightTransition);
   computed(() => open.value?.loaded).subscribe(() => {
-    // The counterexample may need this version.
+    // The counterexample may only be possible in the new version of the protocol, so play it again.
     played = '';
     queueMicrotask(playInPicture);
   });
@@ -99,7 +99,7 @@ const restMs = 400;
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 function changed(): void {
-  // Its Undo would also discard what is typed now.
+  // Close the notice about restored changes, because its Undo button would also discard what is typed now.
   if (notices.value.includes(restoredNotice)) notices.value = [];
   compare();
   stopCheck();

@@ -101,7 +101,7 @@ function doKey(event: KeyboardEvent): boolean {
       return done(() => goTo({ step: Infinity }));
     case 'PageDown':
     case 'PageUp':
-      // The keys of remote controls for presentations. Elsewhere, they scroll.
+      // Remote controls for presentations send these keys. Outside the presenter view, they scroll as usual.
       return isPresented.value && done(event.key === 'PageDown' ? advance : goBack);
     case 'Escape':
       return done(() => {
@@ -160,7 +160,7 @@ export function goBack(): void {
 
 function doLetter({ key, shiftKey }: KeyboardEvent): boolean {
   if (key.toLowerCase() === 'v') return done(() => present(!isPresented.value));
-  // Nothing else is on the page, but an audience can choose actions.
+  // The presenter view has no other controls, but the digits still choose actions.
   const isChosen = /^[1-9]$/.test(key) && storyNow.value === undefined;
   if (isPresented.value && !isChosen) return false;
   const pane = panes[key];

@@ -73,7 +73,7 @@ export const isReached = computed(() => {
   }
 });
 
-/** How much of a story was told. */
+/** The progress of the story that a lesson is telling. */
 export interface StoryNow {
   /** The current sentence. */
   readonly said: string;
@@ -82,9 +82,9 @@ export interface StoryNow {
   readonly told: number;
   /** The current part, once all of its steps have been taken. */
   readonly ended: StoryPart | undefined;
-  /** Whether this is the end. */
+  /** Whether the story has reached its end. */
   readonly isOver: boolean;
-  /** The lesson learned, for the end. */
+  /** The lesson learned, which is shown at the end of the story. */
   readonly because: string;
 }
 
@@ -178,7 +178,7 @@ export const listedChoices = computed<readonly number[]>(() => {
     );
   });
   if (stage?.kind !== 'do') return listed;
-  // A task rarely needs a move beyond the bounds of its model. Failures have a list of their own, which follows.
+  // Moves beyond the bounds of the model come later, because a task rarely needs them. Failures come last, in their own list.
   const rank = ({ action, slots: next }: Enabled) =>
     isFault(action) ? 2 : Number(leavesBounds(stepper, slots, next));
   return listed.sort((first, second) => rank(enabled[first]!) - rank(enabled[second]!));
@@ -218,7 +218,7 @@ function tellNext(): void {
   if (place === undefined || shown === undefined) return;
   const progressAt = (steps: readonly (Action | string)[]) =>
     storyProgress(place.lesson, place.stage, steps);
-  // A reader who continues while steps are played has seen enough of them.
+  // If the reader continues while steps are playing, skip to the end of the current part.
   const seen = playing.value === 'no' ? actionsHere.value : progressAt(actionsHere.value)?.current;
   const labels = seen && progressAt(seen)?.next;
   if (seen === undefined || labels === undefined) {
@@ -300,7 +300,7 @@ function openStage(lesson: Lesson, stage: number): void {
   });
 }
 
-/** The place at which the lab has replaced the reader's run with that of the lesson. */
+/** The stage at which the lab has replaced the reader's run with the lesson's own run. */
 export const replacedAt = signal<LessonPlace | undefined>(undefined);
 
 /**
@@ -308,9 +308,9 @@ export const replacedAt = signal<LessonPlace | undefined>(undefined);
  * only if it ends in that state, too.
  */
 export function nextStage({ lesson, stage }: LessonPlace): void {
-  // The state of a refutation is not that of the lesson.
+  // While a wrong answer is being refuted, the page shows a state that the lesson doesn't continue from.
   const isAside = refutation.value !== undefined;
-  // The next stage begins where the steps end, not in the middle.
+  // Finish any playback first, because the next stage begins at the end of the steps.
   if (playing.value !== 'no') goTo({ step: Infinity });
   releaseOwnSteps();
   const next = lesson.stages[stage + 1];
@@ -359,7 +359,7 @@ effect(() => {
     isStoryPlaying.value = false;
     return undefined;
   }
-  // Half of a sentence is read while its steps are played.
+  // Allow less time for a sentence with steps, because half of it is read while they are played.
   const wordMs = now.told === 0 || now.isOver ? 240 : 120;
   const readingMs = 1000 + (now.isOver ? now.because : now.said).split(' ').length * wordMs;
   const startOver = () => openStage(place.lesson, place.stage);
@@ -458,7 +458,7 @@ export const isToJudge = computed(() => {
   return isQuestionOpen.value && stage?.kind === 'ask' && stage.aim === 'judge';
 });
 
-/** Tells stages apart, for what the page remembers about one of them. */
+/** A key that identifies a stage, for what the page remembers about it. */
 export function stageKey({ lesson, stage }: LessonPlace): string {
   return `${lesson.id} ${stage}`;
 }

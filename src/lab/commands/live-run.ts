@@ -43,7 +43,7 @@ export function followRun(): void {
   });
 }
 
-/** Adds steps without selecting them. */
+/** The longer run, with the selection of the shorter one, so that new steps don't move the selection. */
 function staying({ selected }: Run, longer: Run): Run {
   return { ...longer, selected };
 }

@@ -17,7 +17,7 @@ export function followFile(): void {
   let done = Promise.resolve();
   const connect = () => {
     events?.close();
-    // A browser has six connections to a server, for all its tabs. The server tells the state of the file again.
+    // A hidden tab doesn't connect, because a browser allows only six connections to a server across all tabs. On reconnecting, the server sends the file's state again.
     if (document.hidden) return;
     events = new EventSource('own/changes');
     events.addEventListener('file', ({ data }: MessageEvent<string>) => {

@@ -36,7 +36,7 @@ import { playOf, type Play } from '../session/play.ts';
 /** Opens the page that an address stands for. */
 export async function openAddress(hash: string): Promise<void> {
   address.value = location.href;
-  // A pending link belongs to the entry that the reader has left.
+  // Drop any link that isn't written yet: it belongs to the history entry that the reader has left.
   waiting = undefined;
   const { branches } = (history.state ?? {}) as Partial<HistoryState>;
   const link = linkIn(hash);
@@ -220,7 +220,7 @@ export type AddressKind = 'step' | 'place';
 
 /** What an entry of the browser's history holds beside its link. It survives a reload. */
 interface HistoryState {
-  /** Undefined if the link says everything. */
+  /** The branches of the run. Undefined if the link holds the whole run. */
   readonly branches: readonly WrittenBranch[] | undefined;
 }
 
@@ -238,7 +238,7 @@ let timer: ReturnType<typeof setTimeout> | undefined;
 
 /** A step is written after this pause, in milliseconds, because writing an address is slow. */
 const restMs = 100;
-/** The pause after the browser has refused an address. */
+/** The milliseconds to wait before trying again, after the browser has refused to change the address. */
 const patienceMs = 1000;
 
 /**

@@ -11,7 +11,7 @@ import { notices } from '../state/page.ts';
 import { show } from './open.ts';
 import { isHarm, keepOn, playing, playMs, seed, speed, stopPlaying } from './player.ts';
 
-/** What the reader has done to a message that stays in flight: it arrives when they deliver it, or never. */
+/** Why a message stays in flight while time passes: it is `delayed` until the reader delivers it, or `dropped` for good. */
 export type Held = 'delayed' | 'dropped';
 
 /** The messages in flight that time doesn't deliver, by their texts. */
@@ -37,7 +37,7 @@ const momentMs = 100;
 
 const lastCountdowns = signal<Countdowns | undefined>(undefined);
 
-/** What is under way between two steps; undefined unless time passes. */
+/** The running timers and repeated messages between two steps. Undefined unless time passes. */
 export const countdowns = computed(() =>
   playing.value === 'time' ? lastCountdowns.value : undefined,
 );
@@ -50,7 +50,7 @@ const bouncesMax = 12;
 
 let stoppedAt: Step | undefined;
 
-/** Whether time can go on from a step. After a violation, it can only if that has just stopped it. */
+/** Whether time can pass after a step. After a violation, it can only resume if that violation has just stopped it. */
 export function canTimePass(step: Step): boolean {
   return step.violated.length === 0 || step === stoppedAt;
 }
@@ -71,7 +71,7 @@ export function passTime(): void {
   const time = new PassingTime({
     fraction: () => random.fraction(),
     isHeld: (message) => heldAs(message) !== undefined,
-    // The reader has dropped one message, not those that are sent later. At first, time hears of earlier steps.
+    // If a dropped message is sent again, release it: the reader dropped only the earlier copy. The first call only catches up on earlier steps.
     onSent: (message) => {
       if (!isFirst && heldAs(message) === 'dropped') holdBack(message, 'dropped');
       if (isFirst || isNewStep || last === undefined || !isBlocked(last, message)) return;
@@ -87,7 +87,7 @@ export function passTime(): void {
     const shown = open.value;
     if (shown === undefined || shown.loaded.protocol !== protocol) return false;
     const here = selectedNode(shown.session);
-    // What the reader has done is played, too.
+    // Steps that the reader has taken in the meantime are animated too.
     isNewStep = last !== undefined && here !== last;
     last = here;
     if (isNewStep || isTimeWaiting.value) return true;

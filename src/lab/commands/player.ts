@@ -28,9 +28,9 @@ export const speeds = [0.25, 0.5, 1, 2, 4, 8] as const;
 /** The speed at which steps are played; 1 is normal. */
 export const speed = signal<number>(1);
 
-/** The duration of a beat, in milliseconds. */
+/** The duration of one phase of a step's animation, in milliseconds. */
 export function beatMs(): number {
-  // While time passes, many steps belong together.
+  // Steps play twice as fast while time passes, because many of them belong together.
   return (playing.value === 'time' ? 350 : 700) / speed.value;
 }
 
@@ -44,7 +44,7 @@ let beatTimer: ReturnType<typeof setTimeout> | undefined;
 /** The step that playing a branch has selected last. */
 let played: Step | undefined;
 
-/** Plays the beats of every step that follows the selected one, whoever takes it. */
+/** Animates each step that directly follows the previously selected one, whether the reader or the lab has taken it. */
 export function playBeats(): void {
   let last: Step | undefined;
   effect(() => {

@@ -41,7 +41,7 @@ export function playSituation(title: string): void {
   }
 }
 
-/** Scrolls to the picture that plays the steps. The buttons of situations are far below it. */
+/** Scrolls to the picture that plays the steps, because the buttons of situations are far below it. */
 function scrollToStage(): void {
   const stage = document.querySelector('.stage-picture');
   const { top, bottom } = stage?.getBoundingClientRect() ?? { top: 0, bottom: 0 };

@@ -106,7 +106,7 @@ export const exploring = signal<Exploring>({ kind: 'none' });
 let exploredOf: Model | undefined;
 
 effect(() => {
-  // The states belong to the previous model.
+  // Explored states belong to one model, so they are discarded when the model changes.
   const model = open.value?.model;
   if (exploredOf === undefined || model === exploredOf) return;
   exploredOf = undefined;

@@ -43,7 +43,7 @@ export function takeAction(choice: number): void {
     if (further !== undefined) takeFurther(shown, further);
     return;
   }
-  // Time passes on after the reader has interfered.
+  // Taking a step stops playback, except that time keeps passing.
   if (playing.value !== 'time') stopPlaying();
   const next = take(session, choice, taken);
   markOwnStep(selectedNode(next));
@@ -121,7 +121,7 @@ export function cutOffProcess(id: string): void {
 export function shownOrder({ model }: OpenProtocol): readonly number[] {
   const kinds = Object.keys(actionStyles);
   const ids = model.processes.map(({ id }) => id);
-  // Moves of the same kind keep their order. A request stays with its process when it begins to need a larger model.
+  // The sort is stable, so moves of the same kind keep their order. A request stays with its process even once it needs a larger model.
   return movesHere.value
     .map(({ action }, choice) => ({
       choice,

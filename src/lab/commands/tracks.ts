@@ -54,7 +54,7 @@ function obligationTrack(
       const asked = `asked at step ${from}`;
       const action = branch[to ?? -1]?.taken?.action;
       if (to !== undefined && action !== undefined && isFault(action)) {
-        // A failure answers nothing: the property only allows for it.
+        // A failure doesn't fulfill the obligation. The property only excuses it.
         const says = `${asked}, no longer required after the failure in step ${to}`;
         return { from, to, text: 'excused', tone: 'quiet', says };
       }

@@ -25,7 +25,7 @@ const taskNow = computed<TutoredTask | undefined>(() => {
 /** The state in which the learner is. */
 const here = computed(() => open.value && selectedNode(open.value.session));
 
-/** Something about a state of a task. */
+/** A state that the learner has reached in a task. */
 interface AtStep {
   readonly task: TutoredTask;
   readonly step: Step;
@@ -41,7 +41,7 @@ const wantedHelp = computed(() => {
   return task === taskNow.value && step === here.value ? help : undefined;
 });
 
-/** What is known about the learner's state. A result also covers the states on its way, and those after a hopeless one. */
+/** The tutor's advice for the learner's state. The last search result also applies to the states on its solution, and to those after the goal became unreachable. */
 const adviceHere = computed<Advice | undefined>(() => {
   const last = advised.value;
   const step = here.value;
@@ -69,10 +69,7 @@ const authorsRest = computed(() => {
   return isSameModel ? restOfSolution(task, step) : undefined;
 });
 
-/**
- * The state to search from. The author's solution can't be hopeless, so it needs a search only for a hint. Outside a
- * lesson, the reader may not care about the task, unless they have asked for help with it.
- */
+/** The state from which to search for a solution. On the author's solution, the goal is always reachable, so only a hint needs a search. Outside a lesson, the search waits until the reader asks for help. */
 const stepToSearch = computed(() => {
   const isTrying = lessonPlace.value !== undefined || asked.value?.task === taskNow.value;
   const isNeeded = wantedHelp.value !== undefined || (isTrying && authorsRest.value === undefined);

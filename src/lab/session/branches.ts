@@ -38,7 +38,7 @@ export function writtenBranches(run: Run): readonly WrittenBranch[] {
 /** The result of repeating branches. */
 export interface FollowedBranches {
   readonly session: Run;
-  /** How far the current branch was possible. */
+  /** How many steps of the current branch could be repeated. */
   readonly current: Followed;
   /** The number of other branches that end early, without the deleted ones. */
   readonly cutCount: number;

@@ -18,9 +18,9 @@ import { inOtherModel, playOf, type Play } from './play.ts';
 
 /** A way to make a model larger. */
 interface Extension {
-  /** The settings to try, the smallest model first. The last one has the moves of all. */
+  /** The settings to try, the smallest model first. The last model has the moves of all others. */
   readonly candidates: readonly Settings[];
-  /** The only kind of move that it is meant to add. By default, any. */
+  /** The only kind of action that the larger model is meant to add. By default, any. */
   readonly adds?: ActionKind;
 }
 
@@ -139,7 +139,7 @@ export function withSequel(play: Play): Play {
   }
 }
 
-/** One more request or retry leaves the protocol as it is. Another variant or assumption doesn't, and can change a verdict. */
+/** Notices about how the model had to change for a move. One more request or retry needs none, but another variant or assumption can change a verdict. */
 function changeNotices(before: Step, after: Step, { kind }: Action): readonly string[] {
   const isRoutine = kind === 'stimulus' || kind === 'timeout';
   const changes = Object.entries(after.model.parameters).flatMap(([name, value]) =>
@@ -175,7 +175,7 @@ export function recoverySettings(
 }
 
 function extensionsAt({ model, state, partition }: Step, settings: Settings): readonly Extension[] {
-  // Processes may share a bound in turns, as proposers share ballots. Then one more isn't enough for each of them.
+  // Try raising a bound by up to the number of processes. Processes may take turns within it, as proposers do with ballots, so one more may not be enough.
   const raised = (from: Settings) =>
     (model.protocol.freePlay?.bounds ?? []).map((name) =>
       model.processes.map((_, index) =>
@@ -200,7 +200,7 @@ function withValues(settings: Settings, values: object): Settings {
   return { ...settings, parameters: { ...settings.parameters, ...Object.fromEntries(texts) } };
 }
 
-/** A larger model, and its state after each step of the run. That is undefined after a step that the model can't take. */
+/** A larger model, and its state after each step of the run. The state is undefined after a step that the model can't take. */
 interface Replica {
   readonly stepper: ModelStepper;
   readonly states: Map<Step, Int32Array | undefined>;
@@ -233,7 +233,7 @@ function movesIn(settings: Settings, end: Step): readonly Enabled[] {
   }
 }
 
-/** Only a stretch of time needs `find`, which describes every enabled action. */
+/** The state after an action. It tries the cheap successors first: only a stretch of time needs `find`, which describes every enabled action. */
 function slotsAfter(stepper: ModelStepper, from: Int32Array, action: Action) {
   return (stepWith(stepper.successors(from), action) ?? stepper.find(from, action)?.taken)?.slots;
 }

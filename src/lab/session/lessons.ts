@@ -101,7 +101,7 @@ export function panesOfLesson({
 }: Pick<StagePlace, 'lesson' | 'stage'>): readonly string[] | undefined {
   const { panes, stages } = lesson;
   if (panes === undefined) return undefined;
-  // The chart in which a state is predicted would only take room from later pictures.
+  // The chart pane of a `foresee` stage doesn't carry over, because it would only take room from later pictures.
   const added = stages
     .slice(0, stage + 1)
     .flatMap((one, index) => (one.kind === 'foresee' && index < stage ? [] : (one.panes ?? [])));
@@ -136,7 +136,7 @@ function isDoing(stage: Stage): stage is DoStage {
   return stage.kind === 'do';
 }
 
-/** The largest number of messages that count as few. */
+/** Up to this many unused messages are still shown in a lesson's picture. */
 const fewMax = 6;
 
 /**
@@ -154,7 +154,7 @@ export function leftoverMessages(
   const next = refutations.flatMap(({ steps }) =>
     steps.filter((one) => !start.steps.includes(one)),
   );
-  // Another receiver often solves a task, too.
+  // A task can often be solved with another receiver, so keep the message for any receiver.
   const solution = stepsOfStage(own).map((step) =>
     own.kind === 'do' ? step.replace(/ → \S+$/, ' → *') : step,
   );

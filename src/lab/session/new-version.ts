@@ -14,7 +14,7 @@ import { playOf, type Play } from './play.ts';
 export interface Repeated extends Play {
   /** What could not be kept, in sentences. */
   readonly notices: readonly string[];
-  /** The branches that this version cuts short, in full. A later version may allow them again. */
+  /** The full branches that this version can only partly repeat. A later version may allow them again. */
   readonly cut: readonly WrittenBranch[];
 }
 

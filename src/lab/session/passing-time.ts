@@ -10,16 +10,16 @@ import { isPlainTick } from '../../report/idle-rounds.ts';
 
 /** The duration of a timer whose chart computes it, in milliseconds. */
 const usualDelay = 1000;
-/** The number of moments in the longest timer. */
+/** The duration of the longest timer, in moments. A moment is one update of the simulated time. */
 const momentsPerTimer = 40;
-/** The number of moments in which a heartbeat arrives. */
+/** The travel time of a heartbeat, in moments. A moment is one update of the simulated time. */
 const momentsPerMessage = 4;
-/** The number of actions without an effect in one moment. */
+/** The maximum number of actions without an effect in one update of the simulated time. */
 const idleMax = 100;
-/** How often the same request is sent. The reader can send more. */
+/** The maximum number of times that the same request is sent automatically. The reader can send more. */
 const requestsMax = 3;
 
-/** What time asks of those who watch it. */
+/** The callbacks through which simulated time gets random numbers and interacts with the page. */
 export interface Watcher {
   /** Returns a number from 0 (included) to 1 (excluded). */
   readonly fraction: () => number;
@@ -29,7 +29,7 @@ export interface Watcher {
   readonly onSent?: (message: Envelope) => void;
 }
 
-/** What is under way between two steps. */
+/** The running timers and the repeated messages between two steps, for animation. */
 export interface Countdowns {
   /** For each process with timers, the part that is left of the one that fires first, from 1 to 0. */
   readonly timers: ReadonlyMap<string, number>;
@@ -37,7 +37,7 @@ export interface Countdowns {
   readonly repeats: readonly (Envelope & { readonly left: number })[];
 }
 
-/** An action that will happen, unless something comes first. */
+/** An action that is scheduled to happen, unless another action disables it first. */
 interface Planned {
   readonly enabled: Enabled;
   readonly start: number;
@@ -54,13 +54,13 @@ interface Planned {
 export class PassingTime {
   readonly #watcher: Watcher;
   #now = 0;
-  /** By the label of the action. */
+  /** The scheduled actions, by their labels. */
   readonly #planned = new Map<string, Planned>();
   /** The messages that were delivered since they were last sent. A network that keeps messages could deliver them forever. */
   readonly #delivered = new Set<string>();
   /** How often each request was sent, by its label. */
   readonly #requests = new Map<string, number>();
-  /** The last step that it has seen. The reader may have taken others since. */
+  /** The last step that this object has seen. The reader may have taken further steps since. */
   #seen: Step | undefined;
 
   constructor(watcher: Watcher) {
@@ -89,13 +89,13 @@ export class PassingTime {
       if (!first.enabled.isIdle) return step.enabled.indexOf(first.enabled);
       this.#note(step, first.enabled);
       this.#plan(step);
-      // A heartbeat is seen on its way.
+      // After a timeout that changes no state, end this moment, so that the heartbeat it has sent is shown in transit.
       if (first.enabled.action.kind === 'timeout') return undefined;
     }
     return undefined;
   }
 
-  /** What is under way now. A timed model counts its own ticks. */
+  /** The running timers and the repeated messages, for animation. A timed model counts its own ticks instead. */
   countdowns(): Countdowns {
     const timers = new Map<string, number>();
     const repeats: Countdowns['repeats'][number][] = [];
@@ -121,7 +121,7 @@ export class PassingTime {
     const seen = this.#seen;
     if (step === seen) return;
     const { path } = step;
-    // Another model repeats the same steps.
+    // Compare labels instead of identity, because the same steps may have been repeated in another model.
     const isLater = seen !== undefined && path[seen.depth]?.taken?.label === seen.taken?.label;
     if (!isLater)
       for (const known of [this.#planned, this.#delivered, this.#requests]) known.clear();
@@ -217,13 +217,13 @@ export class PassingTime {
     if (isBusy || timers.size === 0) return Infinity;
     const { latency, longest } = delaysOf(model);
     if (repeats.length > 0) return latency / momentsPerMessage;
-    // A delay that is written as a number is only known from its timer.
+    // A delay that is written as a number is only known once its timer is scheduled.
     const halves = this.#inOrder().map(({ start, due }) => (due - start) / 2);
     return Math.max(longest, ...halves) / momentsPerTimer;
   }
 }
 
-/** The number of processes whose users start before this request. 0 for a request that isn't possible at first. */
+/** The position of a request's process among the processes that accept requests initially, which staggers their starts. 0 for a request that isn't possible initially. */
 function turnOf(label: string, atFirst: readonly Enabled[]): number {
   const requests = atFirst.flatMap(({ action, label: own }) =>
     action.kind === 'stimulus' ? { process: action.process, isMeant: own === label } : [],

@@ -101,7 +101,7 @@ export function readStoredWork(text: string): {
   return { value, isDamaged: JSON.stringify(value) !== JSON.stringify(stored) };
 }
 
-/** The schema of homework checks the same, but is too large for the front page. */
+/** Whether a stored value is valid work on a stage. The homework schema checks the same, but is too large to load on the front page. */
 function isStageWork(work: unknown): boolean {
   if (!isRecord(work)) return false;
   const { attempts, hints, isShown, isSolved = true, answers = [], steps = [], sets = [] } = work;

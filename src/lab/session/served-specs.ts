@@ -16,7 +16,7 @@ export interface ListedSpec<Opening = object> {
   readonly module: string;
   /** The id of the protocol, since a module may export several. */
   readonly protocol: string;
-  /** What commands call your own protocol: its path. */
+  /** For your own protocol: its path, by which commands refer to it. */
   readonly path?: string;
   /** Whether the server reports new versions of the file, and can save it. */
   readonly isWatched?: boolean;
@@ -32,7 +32,7 @@ export interface LessonEntry {
   readonly about: string;
   /** The number of stages. */
   readonly stages: number;
-  /** Whether it begins with a story. */
+  /** Whether the lesson begins with a story. */
   readonly tells: boolean;
 }
 
@@ -41,8 +41,8 @@ export interface DraftProblem {
   readonly says: string;
   /** Relative to the folder of the spec. */
   readonly file: string;
-  /** From 1. */
+  /** The line number, from 1. */
   readonly line: number;
-  /** From 1. */
+  /** The column, from 1. */
   readonly column: number;
 }

@@ -73,9 +73,9 @@ export function obligationsOf(
 
 /** The status of a liveness property on a path. */
 export type LivenessStatus =
-  /** It was met in this step. */
+  /** The property was met in this step. */
   | { readonly kind: 'met'; readonly step: number }
-  /** It is not met yet, and may not be required yet. */
+  /** The property isn't met yet. `isAsked` says whether it is required already. */
   | { readonly kind: 'open'; readonly isAsked: boolean }
   /**
    * It can stay unmet forever: the steps after the first `start` form a cycle, or nothing else has to happen.

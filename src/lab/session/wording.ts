@@ -46,7 +46,7 @@ export function shortNames(actions: readonly Effects[]): readonly string[] {
     if (own === undefined || others.length < 2) return brief;
     const told: Record<string, unknown> & EventData = { type: own.type };
     let rivals = others;
-    // Lists come first: a reader knows a message by what it carries.
+    // Fields that are lists come first, because a reader recognizes a message by the entries that it carries.
     const lists = Object.entries(own).filter(([, value]) => Array.isArray(value));
     for (const [name, value] of [...lists, ...Object.entries(own)]) {
       const same = rivals.filter((other) => toJson(other[name]) === toJson(value));
@@ -64,7 +64,7 @@ function toJson(value: unknown): string {
   return JSON.stringify(jsonData(value));
 }
 
-/** Steps with the same sentence of the protocol differ in the fields of their events, or else in who takes them. */
+/** The text that tells apart steps with the same sentence: the fields of their events, or else the process that takes them. */
 function differenceOf({ action }: Effects, told: EventData, areFieldsAlike: boolean): string {
   const sender = 'from' in action ? ` from ${action.from}` : '';
   const route = areFieldsAlike && 'process' in action ? `${sender} to ${action.process}` : '';

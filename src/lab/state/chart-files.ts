@@ -36,7 +36,7 @@ function loadFile(name: string): void {
   });
 }
 
-/** A chart with custom parameters may have no layout. Then only its picture is missing. */
+/** Loads the layout of a chart. Null if there is none, as can happen with custom parameters. Then only the chart's picture is missing. */
 async function load(name: string): Promise<ChartLayout | null> {
   try {
     return ((await loadJson(`charts/${name}.json`)) ?? null) as ChartLayout | null;
@@ -58,7 +58,7 @@ export function sourceIdOf({ outline, role }: ChartNow): string {
   return outline.id === '(machine)' ? role : outline.id;
 }
 
-/** The lines are stored with the first chart of a file. */
+/** A chart's source as it is stored. The lines of a file are stored only once, with its first chart. */
 type StoredSource = Omit<ChartSource, 'lines'> & Partial<Pick<ChartSource, 'lines'>>;
 
 /** The loaded source code of charts, by spec. */

@@ -3,9 +3,9 @@ import type { JSX } from 'preact';
 
 /** A message at a line of the text. */
 export interface LineMessage {
-  /** From 1. */
+  /** The line number, from 1. */
   readonly line: number;
-  /** From 1. By default, the message marks the whole line. */
+  /** The column, from 1. By default, the message marks the whole line. */
   readonly column?: number;
   readonly says: string;
 }

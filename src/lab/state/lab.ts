@@ -18,7 +18,7 @@ export interface OpenProtocol extends Play {
   readonly loaded: LoadedSpec;
 }
 
-/** The same without the session, so that it does not change with each step. */
+/** The open protocol without its run, so that the value doesn't change with each step. */
 export type OpenModel = Omit<OpenProtocol, 'session'>;
 
 /** A stage of a lesson. */
@@ -36,7 +36,7 @@ export const checking = signal<Checking>({ kind: 'none' });
 /** The answer to "Can it go wrong?", or the progress of its search. It says nothing about any other model. */
 export interface ShownAnswer extends Headline, Pick<Play, 'model'> {
   readonly offer?: Offer | undefined;
-  /** Repeats a recorded check. */
+  /** Runs the check again in the browser. Present if the answer is a recorded one. */
   readonly repeat?: () => void;
 }
 
@@ -85,13 +85,13 @@ const firstStageOf = memoizeLast((lesson: Lesson): LessonPlace => ({ lesson, sta
  */
 export function alarmsAt({ model, violated }: Step, place = lessonPlace.value): readonly string[] {
   if (place === undefined) return violated;
-  // Such a lesson is about what clocks can't tell, so it may run a mutation on purpose.
+  // A lesson with a diagram shows the limits of clocks, and may run a mutation on purpose, so it points out no violations.
   if (place.lesson.diagram !== undefined) return [];
   const expected = model.protocol.expectationsFor(model.parameters, model);
   return violationsOfStage(place, violated, (name) => expected[name] === 'violated');
 }
 
-/** The values that the pointed out violations read. */
+/** The values read by the violated properties that the lab points out at a step. */
 export function offendersAt(node: Step): ReadCauses {
   return violationCauses(node, alarmsAt(node));
 }

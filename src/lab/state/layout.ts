@@ -8,9 +8,9 @@ export const maximizedPane = signal('');
 
 /** Where a pane is shown. */
 export interface PanePlace {
-  /** By this name, readers show and hide it. One without a name belongs to another pane. */
+  /** The name under which readers show and hide the pane. A pane without a name belongs to another pane. */
   readonly name?: string;
-  /** Its tab beside the picture; undefined for one that is always in view. */
+  /** The pane's tab beside the picture. Undefined for a pane that is always visible. */
   readonly tab?: TabName;
 }
 
@@ -34,7 +34,7 @@ export const isGuided = computed(() => lessonPlace.value !== undefined && hidden
 /** Whether the page shows only the picture and the current step, in large type. */
 export const isPresented = signal(false);
 
-/** What a link has instead of the ids of panes for the presenter view. */
+/** The value that selects the presenter view in a link, in place of the ids of panes. */
 export const presenterView = 'stage';
 
 /** Whether the page is a figure on another page, which always stays in the presenter view. */
@@ -78,7 +78,7 @@ export function showOnly(ids: readonly string[] = []): void {
   // The logs are a part of the picture.
   const shown = ids.includes('scene') && ids.length === 1 ? [...ids, 'network'] : ids;
   hidden.value = new Set(isAll ? [] : all.filter((id) => !shown.includes(id)));
-  // A lesson names the pane that it has just added last.
+  // Open the tab of the last pane in the list, because a lesson lists its newest pane last.
   chosenTab.value = ids.flatMap((id) => paneTable.get(id)?.tab ?? []).at(-1);
 }
 
@@ -108,10 +108,10 @@ export const isSimple = computed(
   () => !isUnfolded.value && lessonPlace.value === undefined && hidden.value.size === 0,
 );
 
-/** Whether that page lists the steps that can happen next. Their keys work without the list. */
+/** Whether the simple view lists the steps that can happen next. Their keyboard shortcuts also work without the list. */
 export const areActionsListed = signal(false);
 
-/** Whether that list has the place of the tabs, which then follow below it. */
+/** Whether the list of next steps takes the place of the tabs, which then follow below it. */
 export const isListFirst = computed(() => isSimple.value && areActionsListed.value);
 
 /** The tabs beside the picture. */

@@ -126,7 +126,7 @@ export function switchTheme(): void {
   try {
     localStorage.setItem(themeKey, other === systemTheme() ? 'auto' : other);
   } catch {
-    // The choice then lasts until the page is closed.
+    // If storage is blocked, the chosen theme lasts until the page is closed.
   }
 }
 

@@ -17,7 +17,7 @@ export interface RunHeadline {
   readonly harmful?: Step | undefined;
 }
 
-/** What a step doesn't know about its run. */
+/** The facts about a run that its headline needs, but that a single step doesn't have. */
 interface RunContext {
   /** The property that the reader has asked about. */
   readonly chosen?: string | undefined;

@@ -42,7 +42,7 @@ export function furtherFailures(model: Model): readonly Settings['budgets'][] {
     .map((kind) => ({ ...none, [kind]: 1 }));
 }
 
-/** The failures that the spec spares every process. */
+/** The kinds of failures that the spec declares as unable to hit any process. */
 export function unmodeledFailures(model: Model): readonly string[] {
   return furtherKinds.filter(
     (kind) => !model.processes.some((process) => isInScope(budgetOf(model, kind) ?? {}, process)),
@@ -59,10 +59,7 @@ export function fewerFailures(model: Model): readonly Settings['budgets'][] {
   return allowed.map((own) => Object.fromEntries(allowed.map((one) => [one.name, +(one === own)])));
 }
 
-/**
- * The violation to show. A finite counterexample comes before an infinite one. Of each, that which a mutation is about
- * comes first, then an unexpected one, then a known weakness. Otherwise, the order of the spec and of the searches decides.
- */
+/** The violation to show. A finite counterexample comes before an infinite one. Within each group, the mutation's target comes first, then an unexpected violation, then a known weakness. Otherwise, the order of the spec and of the searches decides. */
 export function worstFound<One extends Searched>(searches: readonly One[]) {
   const found = searches.flatMap((searched, order) => {
     const { protocol, mutation = '' } = searched.model;
@@ -154,7 +151,7 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   const prices = whole.checked.properties
     .filter(({ name, verdict }) => verdict === 'violated' && isTradeOff(whole.model, name))
     .map(({ name }) => ` The trade-off: ${harmOf(whole.model, name)}.`);
-  // The line has room for one doubt, and the details have all.
+  // The summary line has room for only one doubt. The details list them all.
   const vacuous = doubts.find(({ kind }) => kind === 'vacuous');
   const but = vacuous === undefined ? '' : ` ${vacuous.text.replace(/^The/, 'But the')}`;
   const repeats = whole.checked.repeats === undefined ? '' : ` ${whole.checked.repeats}`;
@@ -174,14 +171,14 @@ function offerAmong(
   const { scope, beyond, accept } = bounded.checked.chosen;
   const when = bounded.checked.leftOut === 'times' ? ' at sampled times:' : '';
   const line = `No violation${when} ${scope}, ${settingText(bounded.model)}.${beyond}`;
-  // The model on the page needs no bound if only a further failure does.
+  // If only the search with a further failure needed a bound, the open model has no bound to accept.
   return bounded === whole ? { line, accept } : { line };
 }
 
 /** The kinds of faults that none of some searches has tried. */
 function untriedInAll(searches: readonly Searched[]): readonly string[] {
   const lists = searches.map(({ checked: { untried = [] } }) => untried);
-  // A model without crashes names only those, but it has no restarts either.
+  // If crashes are untried, restarts are too, although the list doesn't name them.
   const lacks = (untried: readonly string[], kind: string) =>
     untried.includes(kind) || (kind === 'restarts' && untried.includes('crashes'));
   const common = [...new Set(lists.flat())].filter((kind) =>
@@ -222,7 +219,7 @@ export function harmOf({ properties }: Model, name: string): string {
   return properties[name]?.harm ?? `this can fail: “${properties[name]?.says ?? name}”`;
 }
 
-/** The property that the first mutation breaks is the one that the protocol is about. Else it is the first one. */
+/** The property that the protocol is mainly about: the one that its first mutation violates, or else its first property. */
 export function mainProperty({
   protocol: { mutations },
   mutation = '',

@@ -75,7 +75,7 @@ export type Acceptance = Pick<BoundOffer, 'line' | 'acceptWith' | 'isRaised'>;
 export interface ChosenBound {
   /** The runs that were checked completely, such as `with up to 3 × begin for each writer`. */
   readonly scope: string;
-  /** What keeps growing, and how far random runs took it, in sentences after a space. Empty if only time was bounded. */
+  /** Sentences on what keeps growing, and how far random runs took it, with a leading space. Empty if only time was bounded. */
   readonly beyond: string;
   readonly accept: Acceptance;
 }
@@ -147,7 +147,7 @@ export type CheckNews =
   | { readonly kind: 'looking'; readonly line: string }
   | { readonly kind: 'answer'; readonly headline: Headline }
   | { readonly kind: 'hint'; readonly hint: NearestViolation }
-  /** A `first advice` is that of a short search. A longer one follows. */
+  /** The tutor's advice. A `first advice` comes from a short search, and the result of a longer search follows. */
   | { readonly kind: 'advice' | 'first advice'; readonly advice: Advice }
   | { readonly kind: 'shortened'; readonly trace: TraceFile }
   | {
@@ -269,17 +269,17 @@ export function verdictText({
   return `${verdict}${isSampled ? ', at sampled times' : ''}${but}`;
 }
 
-/** The values of which only zones cover all. Zones need Node's inspector, so they don't run in a browser. */
+/** What a check in the browser can't cover completely. That takes the zone search, which needs Node's inspector. */
 export type LeftOut = 'times' | 'waits' | 'counters';
 
-/** What the command adds to a check in the browser. The command follows this text. */
+/** For each gap of a check in the browser, the text that introduces the command that closes it. */
 export const leftOutTexts = {
   times: 'A browser can miss a bug in a narrow window of time. To check every millisecond, run',
   waits: 'A browser goes tick by tick. To get through long waits, run',
   counters: 'A browser checks runs up to a bound. To try a proof for all runs, run',
 } satisfies Record<LeftOut, string>;
 
-/** Names some kinds of faults that a pass doesn't cover, after a space. Empty if there are none. */
+/** A sentence, with a leading space, that names the kinds of faults that a pass doesn't cover. Empty if there are none. */
 export function notTriedText(untried: readonly string[] = []): string {
   return untried.length === 0 ? '' : ` Not tried: ${untried.join(', ')}.`;
 }

@@ -27,7 +27,7 @@ import { Pane } from './pane.tsx';
 import { outlinesIn, type ChartNow } from '../../traces/simulation/chart-now.ts';
 import { enabledHere, selectedNode } from '../../traces/simulation/run.ts';
 
-/** With more charts, processes with the same role share one. */
+/** With more processes than this, the processes of a role share one picture of their chart. */
 const picturesMax = 5;
 
 /** The process in whose chart a transition was clicked that several actions take. Its list opens. */
@@ -55,7 +55,7 @@ export function ChartsPane({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** Whether the lesson shows charts. Only for its models are there charts without details. */
+/** Whether to draw charts without details. Such layouts only exist for lessons that show the charts pane. */
 function areBrief(): boolean {
   const place = lessonPlace.value;
   if (place === undefined || !isGuided.value) return false;

@@ -212,7 +212,7 @@ function marksOf(verdict: CheckedModel['verdict']) {
   return verdict === 'unknown' ? { sign: '?', tone: 'warn' } : { sign: '✓', tone: 'good' };
 }
 
-/** Too early to measure. */
+/** The speed of a check as text. Empty in the first 0.1 s, which is too early to measure. */
 function rate(distinct: number, seconds: number): string {
   return seconds < 0.1 ? '' : ` · ${count(Math.round(distinct / seconds))} states/s`;
 }
@@ -295,7 +295,7 @@ function SymmetrySwitch() {
 interface NumberFieldProps extends Pick<JSX.IntrinsicElements['input'], 'placeholder'> {
   readonly id: string;
   readonly label: string;
-  /** Undefined for no limit. */
+  /** The value of the limit. Undefined for no limit. */
   readonly value: number | undefined;
   /** Receives the number entered, or undefined; returns the value in effect. */
   readonly take: (number: number | undefined) => number | undefined;

@@ -125,7 +125,7 @@ function Differences({ shown, now }: { readonly shown: OpenProtocol; readonly no
   );
 }
 
-/** The comparison may belong to another model. */
+/** Whether both branches of a comparison exist in a run. The comparison may be left over from another model. */
 function isThere(session: Run, { left, right }: Comparing): boolean {
   return session.nodes[left] !== undefined && session.nodes[right] !== undefined;
 }

@@ -117,7 +117,7 @@ const Why = memoized(({ name, node }: WhyProps) => {
   );
 });
 
-/** More values are not useful. The last ones decide the result. */
+/** The maximum number of values to show of those that a property read. The last values decide the result. */
 const shownMax = 12;
 
 interface ReadListProps {
@@ -227,7 +227,7 @@ export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
   if (forEver === undefined) return null;
   const { start, end, unmet, violated, spared, neverTaken } = forEver;
   const asked = violated.find((name) => name === chosenProperty(shown.session));
-  // Before a question is answered, nothing here tells the answer.
+  // Until the lesson's question is answered, this pane must not give away the answer.
   const isHidden = isToJudge.value;
   const avoided = isHidden ? undefined : (asked ?? violated[0]);
   return (
@@ -286,7 +286,7 @@ export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** Weak fairness requires actions that are always enabled, strong fairness also those enabled again and again. */
+/** Says how often a starved action is enabled. Weak fairness covers actions that are always enabled, and strong fairness also those that are enabled repeatedly. */
 function oftenText({ after, states }: NeverTaken): string {
   return after.length === states
     ? 'always enabled'

@@ -42,7 +42,7 @@ export function DeferredRender<Value>({ value, children }: DeferredProps<Value>)
 interface OnDemandProps {
   readonly summary: string;
   readonly class?: string;
-  /** Whether to open it without a click. */
+  /** Whether to open the details without a click. */
   readonly isWanted?: boolean;
   /** Renders the content. */
   readonly children: () => ComponentChildren;

@@ -34,7 +34,7 @@ async function openStoredDraft(): Promise<void> {
   if ((await claimDraft(path)) !== undefined && !isEditorOpen.value) await toggleEditor();
 }
 
-/** A closed editor keeps its text. */
+/** Opens or closes the editor. A closed editor keeps its text. */
 async function toggleEditor(): Promise<void> {
   isEditorOpen.value = !isEditorOpen.value;
   if (!isEditorOpen.value) return;

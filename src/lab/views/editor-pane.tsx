@@ -56,7 +56,7 @@ function DraftSteps() {
   );
 }
 
-/** Only a complete check deserves a check mark. */
+/** The sign for each result of checking a draft. Only a complete check gets a check mark. */
 const resultSigns = { good: '✓', open: '…', bad: '✕' } as const;
 
 /** The result of checking the text, with a button that goes to its line or continues the check. */

@@ -59,7 +59,7 @@ interface Found {
   readonly problem?: string;
 }
 
-/** An error of the spec becomes a message. */
+/** Computes and draws the graph. If the spec throws an error, it returns the error's message instead. */
 function found(shown: OpenProtocol): Found {
   try {
     const looked = shownGraph(shown);

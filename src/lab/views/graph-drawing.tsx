@@ -122,7 +122,7 @@ function captionOf({ nodes, edges, bars }: GraphPicture, index: number): string 
   return `${nodeDescription(shortened(node))}. ${ways === '' ? 'No outgoing steps are shown.' : `Next steps: ${ways}.`}`;
 }
 
-/** Keep the caption short. */
+/** Cuts the description of a node to 300 characters, for its caption. */
 function shortened(node: GraphPictureNode): GraphPictureNode {
   const says = node.says.length > 300 ? `${node.says.slice(0, 300)} …` : node.says;
   return { ...node, says };

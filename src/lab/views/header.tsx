@@ -45,7 +45,7 @@ export function Menu({ children }: { readonly children: ComponentChildren }) {
       if (isChoice && own.contains(document.activeElement)) own.querySelector('summary')?.focus();
       if (isChoice || !own.contains(target)) own.open = false;
     };
-    // Before the choice takes effect, so that a dialog returns the focus to the menu's button.
+    // Listen in the capture phase, so that the menu closes before a choice opens a dialog. The dialog then returns the focus to the menu's button.
     document.addEventListener('click', close, true);
     return () => document.removeEventListener('click', close, true);
   }, []);

@@ -40,7 +40,7 @@ interface PageAnswer extends ShownAnswer {
   readonly isOwnRun?: boolean;
 }
 
-/** The headline about the reader's run. Beside it, on a plate of its own, is whether other runs can go wrong. */
+/** The headline about the reader's run, and beside it a panel that says whether other runs can go wrong. */
 export function VerdictHeadline({ shown, children }: VerdictProps) {
   const { entry, model } = shown;
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
@@ -144,7 +144,7 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
   );
 }
 
-/** Where an answer shows how to accept its bound. The reader of a bundled spec wants its proof, and has no protocol to change. */
+/** Where an answer shows how to accept its bound. For a bundled spec, that goes into the details, because the reader has no protocol to change. */
 function acceptingParts({ accept, leftOut }: Headline, command: string, isBundled: boolean) {
   if (accept === undefined) return {};
   return isBundled
@@ -158,7 +158,7 @@ export function AcceptBound({
   command,
 }: {
   readonly accept: Acceptance;
-  /** That of the same check. Undefined if the text before this one ends with it. */
+  /** The command for the same check. Undefined if the preceding text already ends with that command. */
   readonly command: string | undefined;
 }) {
   return (
@@ -170,7 +170,7 @@ export function AcceptBound({
   );
 }
 
-/** Whether a run has a state at which a check turns back, such as one with too high a term. */
+/** Whether a run has a state outside the protocol's `constraint`, such as a state with too high a term. */
 function leavesConstraint({ path, stepper }: Step): boolean {
   try {
     return path.some(({ slots }) => !stepper.isWithinBounds(slots));
@@ -187,7 +187,7 @@ function useSteady(answer: PageAnswer): PageAnswer {
   return kept.current;
 }
 
-/** The words that qualify an answer. A plain "Yes" would seem to deny the property in the headline beside it. */
+/** The words that qualify the answer to "Can it go wrong?". A plain "Yes" would seem to contradict a property that the headline beside it says holds. */
 function scopeOf(
   { scope, word, leftOut, run }: ShownAnswer,
   { kept }: RunHeadline,

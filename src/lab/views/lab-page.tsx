@@ -119,7 +119,7 @@ function Address() {
   return <p class="address">{address.value}</p>;
 }
 
-/** The address stores the current state, so a skip link must not change it. */
+/** A link that moves the focus to a part of the page. It must not change the address, which stores the current state. */
 function SkipLink({ to, children }: { readonly to: string; readonly children: string }) {
   return (
     <a

@@ -31,7 +31,7 @@ interface PlaceProps {
 /** Whether a story has told its last part. What it has shown is then the headline. */
 const isConcluded = computed(() => storyNow.value?.isOver === true && storyNow.value.parts > 0);
 
-/** The top of a lesson: where the reader is, the headline, and the way on. Its children are the menu. */
+/** The top of a lesson: the reader's progress, the headline, and the button to continue. Its children are the menu. */
 export function LessonLead({ place, children }: PlaceProps & { children?: ComponentChildren }) {
   const course = placeInCourse(place.lesson.id)?.course;
   const { headline, rest } = textsNow(place);
@@ -62,7 +62,7 @@ export function LessonLead({ place, children }: PlaceProps & { children?: Compon
   );
 }
 
-/** On a phone, the feedback and the way on. The feedback on an answer stays with the choices. */
+/** On a phone, the feedback and the button to continue. The feedback on an answer stays with the choices. */
 export function LessonFoot({ place }: PlaceProps) {
   const hasOutcome =
     hasFoot.value && isStageOver.value && (!isQuestion.value || comparisonNow.value !== undefined);
@@ -115,7 +115,7 @@ function Progress({ place: { lesson, stage } }: PlaceProps) {
   );
 }
 
-/** The main button, once there is a way on. */
+/** The main button of a lesson, shown once the reader can continue. */
 function WayOn({ place }: PlaceProps) {
   const stage = stageNow.value;
   const story = storyNow.value;
@@ -151,7 +151,7 @@ function WayOn({ place }: PlaceProps) {
 export function ContinueButton({ place }: PlaceProps) {
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => {
-    // Enter goes on after a link was opened, and after the action that solved a task has gone with the focus.
+    // Focus the button if nothing else has the focus, so that Enter continues. That happens after opening a link, and after the action that solved a task has disappeared.
     if (document.activeElement === document.body) button.current?.focus({ preventScroll: true });
   }, []);
   const leave = () => {

@@ -96,7 +96,7 @@ export function LessonSide({ place }: { readonly place: LessonPlace }) {
   );
 }
 
-/** The end of a lesson: the steps of its course, and another way on than the main one. */
+/** The end of a lesson: the steps of its course, and a link to an alternative next lesson. */
 function LessonEnd({ lesson }: { readonly lesson: Lesson }) {
   const course = placeInCourse(lesson.id)?.course;
   const [, other] = nextLessons.value;

@@ -36,7 +36,7 @@ export const comparisonNow = computed(() =>
     : undefined,
 );
 
-/** Whether the main button and the feedback are at the thumb, below the timeline. */
+/** Whether the main button and the feedback are below the timeline, within reach of the thumb on a phone. */
 export const hasFoot = computed(() => isNarrow.value && !isPresented.value);
 
 /** What a stage has shown, once it is over. It is red for a wrong answer, and not green if it tells of harm. */
@@ -85,7 +85,7 @@ export function choiceLabel({ kind }: AskStage | ForeseeStage, choice: string): 
   return kind === 'ask' ? choice : choice.slice(choice.lastIndexOf('.') + 1);
 }
 
-/** What must not begin a line. */
+/** Matches punctuation that must stay on the same line as the word before it. */
 const punctuation = /^[.,:;!?)"]+/;
 
 /** The word whose definition is open, and its text. */

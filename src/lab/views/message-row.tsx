@@ -92,7 +92,7 @@ interface EnvelopeActionsProps {
   readonly index: number;
   /** Whether it was chosen by touch. The actions are then below the picture. */
   readonly isTouched: boolean;
-  /** Closes them. */
+  /** Closes the message's actions. */
   readonly close: () => void;
 }
 
@@ -114,7 +114,7 @@ export function EnvelopeActions({
   // A lesson decides which failures its tasks allow.
   const isFree = lessonPlace.value === undefined;
   const others = isFree ? failuresNotAllowed(shown.model, actions) : [];
-  // Such a network never loses a message, but it may never deliver it.
+  // A network that keeps messages never loses one, but it may never deliver it.
   const canForget = shown.model.network.delivery === 'keeps';
   const holds: readonly (readonly [string, Held])[] = [
     ...(isFree && canForget ? [['Drop', 'dropped'] as const] : []),
@@ -158,10 +158,10 @@ export function EnvelopeActions({
   );
 }
 
-/** Narrower pictures have no room next to an envelope. */
+/** The minimum width of a picture that shows a message's actions next to its envelope. */
 const besideFrom = 420;
 
-/** Place the actions towards the middle, where there is room. */
+/** Positions the actions of a message on the side towards the middle of the picture, where there is room. */
 export function placeBeside(
   { x, y, width, height }: { x: number; y: number; width: number; height: number },
   picture: InFlightPicture,

@@ -146,7 +146,7 @@ export function scrollToShow(element: Element | null): void {
 let told: readonly unknown[] = [];
 
 interface ReachedProps {
-  /** For a wrong answer, and for a success that shows harm. */
+  /** The style of the message: `wrong` for a wrong answer, and `sober` for a success that shows harm. */
   readonly tone?: '' | 'wrong' | 'sober';
   readonly children: ComponentChildren;
 }
@@ -157,7 +157,7 @@ export function GoalReached({ tone = '', children }: ReachedProps) {
   useLayoutEffect(() => {
     const session = open.value?.session;
     const now = [session?.nodes[session.tip], lessonPlace.value];
-    // Outside a lesson, the headline tells it, and the moves should stay in view.
+    // Outside a lesson, don't scroll: the headline announces the goal, and the moves should stay in view.
     if (lessonPlace.value !== undefined && now.some((one, index) => one !== told[index])) {
       scrollToShow(box.current);
     }

@@ -140,7 +140,7 @@ function MainPicture({ shown }: ShownProps) {
   const [wanted, want] = useState<boolean | undefined>(undefined);
   const hasEvents = clock !== undefined && (wanted ?? (isSimple.value && clock.length > 1));
   useLayoutEffect(() => {
-    // The diagram has no processes and messages to click.
+    // The diagram has no processes or messages to click, so the actions have to be listed.
     if (hasEvents) areActionsListed.value = true;
   }, [hasEvents]);
   return (
@@ -283,7 +283,7 @@ function StepSentence({ shown: { session } }: ShownProps) {
   const node = selectedNode(session);
   const { depth, taken } = node;
   if (taken === undefined && isSimple.value) return null;
-  // A story has its own words.
+  // A story has its own sentence for each step.
   if (storyNow.value !== undefined || (isGuided.value && hidden.value.has('actions'))) return null;
   return (
     <p class="sentence">

@@ -111,7 +111,7 @@ function onTo(stroke: PartitionDrag, to: Point, over: string | undefined): Parti
   return { ...stroke, to, ids: [...stroke.ids, over] };
 }
 
-/** A very short drag has no clear direction. */
+/** Whether a drag is long enough to have a clear direction. */
 function isLong({ from, to }: PartitionDrag): boolean {
   return Math.hypot(to.x - from.x, to.y - from.y) >= shortest;
 }
@@ -128,7 +128,7 @@ function saysOf(drawn: DragResult, added: Sides | undefined): string {
   return `Release to partition the network: ${texts.join(', or ')}.`;
 }
 
-/** A press on a message delivers it. */
+/** Whether an event's target is a message or one of its actions. A press there acts on the message, and starts no drag. */
 function isOfMessage(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest('.envelope, .envelope-actions') !== null;
 }

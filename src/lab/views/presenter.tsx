@@ -85,7 +85,7 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** An audience can act in the picture, except in a story. */
+/** The picture of the presenter view. An audience can act in it, except in a story. */
 function Picture({ shown }: { readonly shown: OpenProtocol }) {
   if (lessonPlace.value?.lesson.diagram !== undefined) return <ClockDiagram shown={shown} />;
   const isWatched = isFigure || storyNow.value !== undefined;

@@ -68,7 +68,7 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   );
 }
 
-/** The model with restarts may lack a step of the run, for example because its messages keep their order. */
+/** Explains why a process can't restart. A model with restarts may exist but lack a step of the run, for example because its messages keep their order. */
 function NoRestart({ shown, id }: Omit<ProcessCardProps, 'picture'>) {
   const recovering = lessonPlace.value === undefined ? recoverySettings(shown, id) : undefined;
   if (recovering === undefined) return <p class="quiet">It can't restart in this model.</p>;
@@ -102,7 +102,7 @@ const verbs: Partial<Record<string, string>> = {
   string
 >;
 
-/** What an action does to a process, in a few words. Undefined if it is none of the card. */
+/** What an action does to a process, in a few words. Undefined if the action doesn't belong on the process's card. */
 function verbOf(action: Action, id: string): string | undefined {
   if (action.kind === 'tick' && Object.keys(action.drift ?? {}).join() === id) {
     return action.drift?.[id] === 1 ? 'Clock runs fast' : 'Clock runs slow';

@@ -16,7 +16,7 @@ export function PropertiesPane({ shown }: { readonly shown: OpenProtocol }) {
   const { judged } = selectedNode(session);
   const left = notAskedIn(model);
   const tracks = useMemo(() => propertyTracks(shown), [tipOf(session), session.cycles]);
-  // The reader judges first.
+  // Hide the results while a lesson asks the reader to judge the trace.
   if (isToJudge.value) return null;
   return (
     <Pane id="properties" title="Properties" keyName="P">
@@ -58,7 +58,7 @@ interface PropertyTextProps {
   readonly says: string;
   readonly sign: string;
   readonly tone: string;
-  /** Its result. */
+  /** The result of the property. */
   readonly children: ComponentChildren;
 }
 

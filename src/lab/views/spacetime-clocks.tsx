@@ -24,7 +24,7 @@ export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
   const place = lessonPlace.value;
   const stage = stageNow.value;
   const part = storyParts(stage)[(storyNow.value?.told ?? 0) - 1];
-  // Each stage, each part of a story and each refutation starts with its own pick. That of a refutation is its last event.
+  // Each stage, each part of a story and each refutation resets the picked event. A refutation picks its last event.
   const at = refutation.value ?? part ?? stage;
   const [chosen, choose] = useState({ at, step: 0 });
   const given = refutation.value === undefined ? (part?.picks ?? stage?.picks) : undefined;
@@ -93,7 +93,7 @@ function ClockPlate({ run, steps, pick, point }: ClockPlateProps) {
     if (from < 0 || by === undefined) return;
     event.preventDefault();
     const { step } = run.events[from + by] ?? run.events[from] ?? {};
-    // To compare two events, you have to pass those between them.
+    // Outside a lesson, arrow keys only move the focus, so that you can pass other events on the way to the one to compare.
     if (by === 0 || lessonPlace.value !== undefined) pick(step);
     (event.currentTarget as Element).querySelector<SVGElement>(`[data-event="${step}"]`)?.focus();
   };
@@ -124,7 +124,7 @@ const moves: Readonly<Record<string, number>> = {
   ' ': 0,
 };
 
-/** Preact updates these elements in place, so an event keeps the focus when its shape changes. */
+/** Converts an SVG element to a Preact node. Preact updates these in place, so an event keeps the focus when its shape changes. */
 function nodeOf(child: SvgChild): ComponentChild {
   if (typeof child === 'string') return child;
   return h(child.name, child.attributes, ...child.children.map(nodeOf));

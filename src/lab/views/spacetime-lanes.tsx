@@ -21,7 +21,7 @@ export function LaneHeads({ ids, lanes: { shown, hidden }, diagram, node }: Lane
   const things = drawingOf(node, looksAt(node)).things.filter(({ id }) => ids.includes(id));
   const place = shown.indexOf(chosen);
   const isChanged = ids.some((id, index) => id !== shown[index]);
-  // Names that are wider than their lanes take turns on several lines.
+  // Names that are wider than their lanes are staggered over several lines.
   const widest = Math.min(160, Math.max(...things.map(({ name }) => name.length * 7.7 + 16)));
   const lines = Math.ceil(widest / diagram.plan.gap);
   const tool = (text: string, isPossible: boolean, use: () => void) => (

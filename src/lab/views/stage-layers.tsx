@@ -86,7 +86,7 @@ function Heartbeat({ picture, message, left, surface }: HeartbeatProps) {
   );
 }
 
-/** The same on a way that is blocked. It is drawn once, so that its motion goes on while the picture changes. */
+/** A repeated message whose route is blocked. It is drawn only once, so that its animation continues while the picture changes. */
 function Bounce({ picture, message }: MessageProps) {
   const drawn = useRef<readonly SvgElement[]>(undefined);
   const way = wayOf(picture, message);

@@ -94,7 +94,7 @@ export function ViolationText({ shown }: StageProps) {
   );
 }
 
-/** The attributes that start the motions of a beat. */
+/** The attributes that start the animations for the current phase of a step. */
 function playedIn({ width, height }: InFlightPicture) {
   return {
     'data-beat': beat.value,
@@ -264,7 +264,7 @@ function useEnvelopes(flying: readonly EnvelopeInFlight[], picture: InFlightPict
   ) => {
     const action = flying[index]?.actions.find(isWanted);
     if (action === undefined) return false;
-    // While time passes, the focus on the next message would hold it up.
+    // While time passes, don't move the focus to the next message, because pointing at a message pauses time.
     if (playing.value === 'time') point(undefined);
     else if (holder.current?.contains(document.activeElement) === true) focused.current = index;
     takeAction(action.choice);
@@ -283,7 +283,7 @@ function useEnvelopes(flying: readonly EnvelopeInFlight[], picture: InFlightPict
     onPointerOver: (event: PointerEvent) => {
       const { target, pointerType } = event;
       isFinger.current = pointerType === 'touch';
-      // A message that moves below a resting pointer must not hold up time.
+      // A message that moves under a resting pointer must not pause time.
       if (playing.value === 'time' && placeOf(event) === rested.current) return;
       if (target instanceof Element && target.closest('.envelope-actions') !== null) return;
       point(messageAt(target));

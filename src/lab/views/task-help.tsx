@@ -107,7 +107,7 @@ export function HopelessNotice() {
   if (step === undefined) return null;
   const undo = () => {
     takeBack();
-    // This button disappears.
+    // Move the focus, because this button is about to disappear.
     focusPane('actions');
   };
   return (

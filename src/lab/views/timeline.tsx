@@ -76,7 +76,7 @@ export function PlayButton() {
   );
 }
 
-/** Only the last steps of a long run get marks, because each step would have to look at all before it. */
+/** Only this many last steps of a run get marks, because the mark of each step depends on all steps before it. */
 const markedMax = 80;
 
 /** The width of an icon, the least space between two names, and how far a name may go beyond the rail, in pixels. */
@@ -92,7 +92,7 @@ function nameWidth({ text, isBad }: TimelineMark): number {
   return ruler.measureText(text).width;
 }
 
-/** The slider's keys reach every step, so marks are no controls. A mark without room for its name keeps its icon. */
+/** The marks on the timeline. They aren't controls, because the slider's keys reach every step. A mark without room for its name keeps its icon. */
 function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: number }) {
   const place = lessonPlace.value;
   const isSecret = isToJudge.value;
@@ -109,7 +109,7 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
   );
   const perStep = width / tip.depth;
   const drawn = marksWithRoom(marks, () => iconWidth / perStep);
-  // A step lies between two states.
+  // The timeline's positions are states, so the mark of a step goes halfway between two of them.
   const placeOf = ({ step }: TimelineMark) => (step - 0.5) * perStep;
   const shifts = nameShifts(drawn, placeOf, width);
   const cycle = session.cycles.get(session.tip);

@@ -19,10 +19,7 @@ import { areActionsListed, isNarrow, isSimple } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
 import { Icon } from './header.tsx';
 
-/**
- * The four things to do to a running system. The last one splits the network while there is nothing to heal. A click in
- * the picture does them to any other process.
- */
+/** The four buttons that act on a running system. The last one partitions the network if there is nothing to repair. A click in the picture does the same to any other process. */
 export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   const node = selectedNode(shown.session);
   const enabled = movesHere.value;
@@ -31,7 +28,7 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
     const requests = moves.filter(({ action, isIdle }) => action.kind === 'stimulus' && !isIdle);
     return requests.find(({ action }) => isAt(action, target)) ?? requests[0];
   };
-  // Every process gets its turn before the model grows.
+  // Prefer a request that the open model allows to one that needs a larger model.
   const request = requestAmong(node.enabled) ?? requestAmong(enabled);
   const hasFailed =
     node.partition !== undefined ||
@@ -113,7 +110,7 @@ function mainProcess({ state, looks }: Step): string | undefined {
 interface MoveProps {
   readonly word: string;
   readonly icon: IconName;
-  /** Undefined if it is not possible now. */
+  /** What the button does. Undefined if the move isn't possible now. */
   readonly does: { readonly title: string; readonly take: () => void } | undefined;
 }
 
