@@ -23,7 +23,7 @@ import { makeFolder } from './trace-files.ts';
 /** The content of `checkpoint.json`. The lists are files of 32-bit integers next to it. */
 interface Saved {
   readonly format: 'faultline-checkpoint-1';
-  /** What saved it. The first versions didn't write it. */
+  /** The version of Faultline that saved the checkpoint. Early versions didn't write this field. */
   readonly version?: string;
   readonly model: ModelParts;
   readonly counters: SavedCounters;
@@ -37,7 +37,7 @@ interface SavedFile {
 }
 
 const saveEveryMs = 30_000;
-/** Saving may take this share of the time. */
+/** The maximum share of a check's time that is spent on saving checkpoints. */
 const shareOfTime = 0.05;
 
 /**
@@ -75,7 +75,7 @@ function read(path: string): Saved {
   try {
     saved = JSON.parse(readFileSync(path, 'utf8')) as Partial<Saved> | null;
   } catch {
-    // It is refused below.
+    // An unreadable file gets the error below.
   }
   if (saved?.format === 'faultline-checkpoint-1') return saved as Saved;
   throw new FaultlineError(
@@ -188,7 +188,7 @@ class CheckpointFolder implements Checkpoint {
     return nameWith(this.#serial);
   }
 
-  /** Appends to the file of a list, or writes a new one if the list's old part has changed. */
+  /** Appends the new items of a list to its file, or writes a new file if the saved items have changed. */
   #write(name: SavedList, list: CheckSnapshot['search']['lists'][SavedList]) {
     const known = this.#files[name];
     const isAppended = known?.version === list.version;
@@ -255,7 +255,7 @@ function readIntegers(path: string, index: number, into: Int32Array): void {
 
 let knownVersion: string | undefined;
 
-/** Two builds can have the same number. The text of functions such as `send` is a part of every saved model. */
+/** Faultline's version and a hash of its code. The version alone isn't enough: two builds can share it, and saved models contain the text of functions such as `send`. */
 function ownVersion(): string {
   return (knownVersion ??= `${versionText().trim()} ${toolKey()}`);
 }

@@ -59,7 +59,7 @@ export async function updateBuild(...parts: readonly BuildPart[]): Promise<void>
     );
   });
   if (failure === undefined) return;
-  // Not at the top: if an edit breaks that module, the command must still be able to build its repair.
+  // This import is dynamic, so that the command can still rebuild `dist/` after an edit has broken that module.
   const { FaultlineError } = await import('../base/errors.ts');
   throw new FaultlineError(
     'FL603',
@@ -98,7 +98,7 @@ function readStamp(part: BuildPart): BuildStamp | undefined {
 /** Files by their paths from the root of the clone. */
 type SourceFiles = ReadonlyMap<string, Stats>;
 
-/** Tests, pages, and the temporary files of editors. */
+/** Matches the files that don't affect the build: tests, pages, and the temporary files of editors. */
 const unbuilt = /^\.|~$|\.md$|\.test(?:-d)?\.tsx?$/;
 
 function listSources(part: BuildPart): SourceFiles {
@@ -115,7 +115,7 @@ function listSources(part: BuildPart): SourceFiles {
   return files;
 }
 
-/** Tools such as `cp -p` keep the `mtime` of a file that they write, but can't keep its `ctime`. */
+/** Hashes the sizes and times of files. It includes `ctime`, because tools such as `cp -p` preserve `mtime`. */
 function hashTimes(files: SourceFiles): string {
   let text = '';
   for (const [path, { size, mtimeMs, ctimeMs }] of files) {

@@ -148,7 +148,7 @@ function parseFor(
   const own = (command === undefined ? [] : listOptions(command))
     .filter(([, { value }]) => value === undefined)
     .map(([name]) => name);
-  // Without help, `--all` can only be a parameter.
+  // `--all` is a switch only together with `--help`. Otherwise it can only be a parameter of the spec.
   const isHelp = argv.some((word) => ['help', '--help', '-h'].includes(word));
   const switches = new Set([
     ...(isHelp ? ['help', 'all'] : ['help']),
@@ -189,7 +189,7 @@ function helpOn(
     if (typeof spec !== 'string') return helpText(command, isWhole);
     await chooseXState();
     const { findSpec } = await import('./load/specs.ts');
-    // Help is also for those whose spec has errors.
+    // The help must work even if the spec has errors.
     const found = await findSpec(spec, {}, false).catch(() => undefined);
     return helpText(command, isWhole, found?.protocol);
   }, code);
@@ -275,7 +275,7 @@ function inputOf(
   };
 }
 
-/** A spec may declare a parameter with a hyphen, such as `phase1-quorum`. */
+/** Finds the parameter of a spec that a typed option means. A parameter may have a hyphen, such as `phase1-quorum`. */
 function findParameter(parameters: readonly string[], typed: string): string | undefined {
   return parameters.includes(typed) ? typed : parameters.find((name) => camelCase(name) === typed);
 }

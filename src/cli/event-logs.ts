@@ -18,7 +18,7 @@ export interface LogFiles {
 const logName =
   /\.(?:ndjson|jsonl|log)(?:[-._](?:old|\d[-\d._:tz]*))?(?:\.(?:gz|br|zstd?|xz|bz2|zip|lz4))?$/i;
 
-/** An export of a log service. Beside other logs, a file with such a name is more likely a configuration or a copy. */
+/** Matches the name of a log service's JSON export. If there are other logs, such a file is more likely a configuration or a copy. */
 const exportName = /\.json(?:\.(?:gz|br|zstd?|xz|bz2|zip|lz4))?$/i;
 
 /** The end of the name of a log that has to be decompressed first. */
@@ -82,7 +82,7 @@ export interface LogOverview {
   readonly emptyFiles: readonly string[];
 }
 
-/** Is told what is missing in a file: the rest of a line, with its place, or the rest of the compressed data. */
+/** Callbacks for truncated input: `line` gets the place of a truncated line, and `file` is called for truncated compressed data. */
 interface OnCut {
   readonly line?: (place: string) => void;
   readonly file?: () => void;
@@ -110,7 +110,7 @@ export async function overviewOf(files: readonly string[]): Promise<LogOverview>
       isEmpty = false;
       kinds.add(event.kind);
       processes.add(event.process);
-      // Another program may have noticed a crash.
+      // A `crashed` event doesn't show which process wrote this file, because another program may have logged it.
       if (event.kind !== 'crashed') of.add(event.process);
       time ??= timeOf(event);
     }
@@ -184,7 +184,7 @@ function timeOf(event: object): number | undefined {
   return typeof time === 'number' && Number.isFinite(time) ? time : undefined;
 }
 
-/** The events of some series of files: in turn a line of each, because their clocks may differ. */
+/** Reads the events of several series of log files. It alternates between the series line by line, because their clocks may differ. */
 export async function* readLogEvents(
   series: readonly (readonly string[])[],
 ): AsyncGenerator<LogEntry> {
@@ -224,7 +224,7 @@ async function* entriesOf(file: string, onCut: OnCut): AsyncGenerator<LogEntry> 
   try {
     for await (const { json, place } of texts) yield { event: eventIn(json, place), place };
   } finally {
-    // An error in the head would leave the file open.
+    // Close the file, which an error in its first chunks would otherwise leave open.
     await rest.return(undefined);
   }
 }
@@ -327,7 +327,7 @@ async function* bytesOf(file: string, onCut: OnCut): AsyncGenerator<Uint8Array> 
   try {
     yield* pipeline(createReadStream(file), decompressor, () => undefined);
   } catch (error) {
-    // The program that compressed it was stopped.
+    // `Z_BUF_ERROR` only means that the file ends early, because the program that compressed it was stopped.
     if ((error as NodeJS.ErrnoException).code !== 'Z_BUF_ERROR') throw error;
     return onCut.file?.();
   }

@@ -83,7 +83,7 @@ export class FollowedRun {
   take(event: LoggedEvent): readonly TraceStep[] {
     if (this.isOver) return [];
     this.#waiting.push(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
-    // A process that fails to load crashes before anything has run.
+    // Don't overwrite an earlier log for a crash that comes first: it means that the process failed to load.
     if (this.#file !== undefined || event.kind !== 'crashed') this.#flush();
     this.tally.add(event);
     const actions = this.#follower.take(event);
@@ -136,7 +136,7 @@ export class FollowedRun {
   }
 }
 
-/** A state without the messages that another one has, too. There can be thousands of them. */
+/** A state without the messages that the other state also has. There can be thousands of these. */
 function withoutMessages(state: ReferenceState, other: ReferenceState): ReferenceState {
   const known = new Set(other.inFlight);
   return { ...state, inFlight: state.inFlight.filter((queued) => !known.has(queued)) };

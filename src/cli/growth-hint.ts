@@ -5,7 +5,7 @@ import type { ValueCount } from '../searches/value-counts.ts';
 export interface GrowthHint {
   /** @param findGrowth - Takes time, so it is called only if the check has run long enough. */
   readonly look: (findGrowth: () => readonly Growth[]) => void;
-  /** Whether something was growing the last time. */
+  /** Whether something was growing at the last call of `look`. */
   readonly isGrowing: () => boolean;
 }
 
@@ -30,13 +30,13 @@ export function growthHint(
       const growth = findGrowth();
       const grownSince = (then: ReadonlyMap<string, number>) =>
         growth.filter(({ what, most }) => most > (then.get(what) ?? most));
-      // What has stopped growing since the last time has an end, and so has the search.
+      // Only warn if something has grown since the last look. If all growth has stopped, the search will end.
       const goesOn = grownSince(before).length > 0;
       before = new Map(growth.map(({ what, most }) => [what, most]));
       for (const { what, most } of growth) if (!first.has(what)) first.set(what, most);
       if (passedMs < afterMs || !goesOn) return;
       isTold = true;
-      // A counter may be the cause, although it last grew a while before the messages that contain it.
+      // Report everything that has grown since the start: a counter may be the cause, although it last grew before the messages that contain it.
       tell(grownSince(first));
     },
   };

@@ -4,7 +4,7 @@ export interface LineContent {
   readonly values: readonly string[];
   /** Where an object breaks off: before another event, or at the end of the line. Undefined if none does. */
   readonly cut: 'inside' | 'end' | undefined;
-  /** Whether it has other text, with which no JSON object begins. */
+  /** Whether the line also has text that doesn't begin a JSON object. */
   readonly hasText: boolean;
 }
 
@@ -39,7 +39,7 @@ export function splitLogLine(line: string): LineContent {
   return { values, cut, hasText: false };
 }
 
-/** Each brace that is never closed costs a pass. Lines up to `shortLength` may have more. */
+/** The maximum number of passes over a line. Each unclosed brace costs one pass. Lines up to `shortLength` may take more. */
 const passesMax = 16;
 const shortLength = 1_000_000;
 
@@ -79,7 +79,7 @@ function afterSpace(line: string, from: number): number {
   return at;
 }
 
-/** Undefined if the text is not JSON. */
+/** Parses a text as JSON. Undefined if it isn't JSON. */
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);

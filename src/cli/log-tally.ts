@@ -11,7 +11,7 @@ export class LogTally {
   readonly #counts = new Map<LoggedEvent['kind'], number>();
   /** The processes that have done more than to start and to crash. */
   readonly #active = new Set<ProcessId>();
-  /** The violated properties that the spec expects to be. */
+  /** The properties that were violated as the spec expects. */
   readonly #expected = new Set<string>();
   readonly #declared: Readonly<Partial<Record<string, unknown>>>;
 

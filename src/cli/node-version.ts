@@ -1,6 +1,6 @@
 import { FaultlineError } from '../base/errors.ts';
 
-/** The same as in the `engines` of package.json. */
+/** The oldest supported major version of Node, as in the `engines` of package.json. */
 const oldestNode = 26;
 
 /**

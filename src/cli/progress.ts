@@ -10,7 +10,7 @@ import type { Output } from './terminal.ts';
 import { endingSignals } from './exit.ts';
 
 const redrawMs = 200;
-/** Frequent enough for CI services that cancel silent jobs, and rare enough for their logs. */
+/** The interval of progress lines in a log: often enough for CI services that cancel silent jobs, and rare enough for their logs. */
 const logEveryMs = 60_000;
 
 /** The progress line of a check. */
@@ -123,7 +123,7 @@ function countsText(progress: CheckProgress, seconds: number): string {
   ].join('  ');
 }
 
-/** The range reflects the uncertainty of the estimate. */
+/** The estimated remaining time, as a range that reflects its uncertainty. */
 function remainingText({ min, max }: NonNullable<CheckProgress['remaining']>): string {
   const rounded = (count: number) => grouped(Number(count.toPrecision(1)));
   return max === Infinity ? `over ${rounded(min)} left` : `${rounded(min)} to ${rounded(max)} left`;
@@ -139,7 +139,7 @@ export interface Visible<Progress> extends Pick<Interruption, 'signal'> {
 /** How often a command can react to a signal. */
 const pauseEveryMs = 50;
 
-/** Until then, little work is lost, so a signal simply ends the process. Small checks save the cost of listening. */
+/** A command only listens for signals after this time. Before that, little work is lost if a signal simply ends the process, and small checks save the cost of listening. */
 const listenAfterMs = 300;
 
 /** Runs a function with a progress line, until it ends or a signal such as Ctrl-C arrives. */

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 
-/** Parsing JSON takes several times its size in memory. */
+/** The maximum size of a file of data. Parsing JSON takes several times its size in memory. */
 const bytesMax = 256_000_000;
 
 /**

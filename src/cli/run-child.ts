@@ -17,7 +17,7 @@ export interface ChildTask {
   readonly storage: string;
   /** How many times faster than declared timers run. */
   readonly speed: number;
-  /** Whether timers keep what the protocol assumes about time. Without faults they can. */
+  /** Whether timers should meet the protocol's assumptions about time. That is only possible without faults. */
   readonly isOnTime: boolean;
   /** When the run began, in milliseconds since 1970. From then on, clocks keep the pace of the timers. */
   readonly startedAt: number;
@@ -47,12 +47,12 @@ await runChildProcess({
   protocol,
   process: task.process,
   storage: fileStorage(task.storage),
-  // A counterexample replays only with a declared nonce. It may repeat, because no process of a run loses its log.
+  // A counterexample replays only with a declared nonce. Reusing it is safe, because no process of a run loses its log.
   nonce: declared?.nonce ?? false,
   now: () => task.startedAt + Math.floor((Date.now() - task.startedAt) * pace),
   delayOf: (timer, delayMs) => {
     if (task.isOnTime && time.timeouts === 'timed') return delayMs / pace;
-    // No process crashes, so none is awaited in vain.
+    // Without crashes, an accurate timer that awaits another process never fires.
     if (task.isOnTime && time.timeouts === 'accurate' && isAwaiting(timer)) return neverMs;
     // Timers may fire at any moment. With equal delays, candidates would keep interrupting each other.
     return ((1 + Math.random()) * delayMs) / task.speed;

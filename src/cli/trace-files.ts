@@ -107,7 +107,7 @@ function textToReplace(path: string): string | undefined {
   return existsSync(path) && statSync(path).isFile() ? readFileSync(path, 'utf8') : undefined;
 }
 
-/** Saves a picture or a page beside its trace. Users edit these, so one is replaced only if its hash is on record. */
+/** Saves a picture or a page beside its trace. Users may edit such files, so an existing file is only replaced if its hash is on record. */
 async function saveExport(path: string, extension: string, content: Text): Promise<void> {
   const { filesManifest, Manifest } = await import('../docgen/manifest.ts');
   const { textHash } = await import('../docgen/text-files.ts');

@@ -100,7 +100,7 @@ async function watchFiles(typed: CheckInput, check: () => void): Promise<never> 
     // A missing file may appear in its folder.
     const more = isWhole ? given : [...paths, ...files.map((path) => dirname(path))];
     paths = [...new Set([...files, ...more])];
-    // These are other files, or one was written in the meantime.
+    // If the set of files has changed, or a file was written in the meantime, list the files again.
     if (stampOf(paths) !== known) continue;
     check();
     await waitForChange(paths, known);

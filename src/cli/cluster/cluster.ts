@@ -23,7 +23,7 @@ export interface ClusterShare extends Cluster {
   readonly workers: number;
 }
 
-/** The options about findings, which a check on several machines doesn't have. */
+/** The options about findings, which a check on several machines doesn't support. */
 const excluded = ['stuck', 'ignored', 'restore'] as const;
 
 /** The job that `--cluster`, `--job`, `--shards` and `--workers` describe. */
@@ -115,7 +115,7 @@ export async function searchInCluster(
   }
 }
 
-/** Searches one shard. Returns the outcome of all. */
+/** Searches one shard, and returns the outcome of the whole cluster's search. */
 export async function searchShard(
   model: Model,
   options: AsyncCheckOptions,
@@ -158,7 +158,7 @@ function remind(link: ClusterLink, say: (text: string) => void): NodeJS.Timeout 
   const look = async () => {
     const vacant = await link.vacantShards();
     const text = waitingText(vacant, link.shardCount);
-    // Processes may be connecting again, so a single look is not enough.
+    // Only report what two polls in a row have shown, because processes may just be reconnecting.
     const isNew = text !== said || performance.now() - saidMs >= remindEveryMs;
     if (text === before && isNew) {
       if (text !== '') say(text);
@@ -192,7 +192,7 @@ export interface ShardTask {
   readonly cluster: Cluster;
 }
 
-/** What a thread says: its shard, if there was one, or why it has stopped. */
+/** A message from a shard's thread: the shard that it has claimed, if any was free, or the error that has stopped it. */
 export type FromShardThread =
   | { readonly shard: number | undefined }
   | { readonly error: Pick<FaultlineError, 'code' | 'problem' | 'fix'> };
@@ -223,7 +223,7 @@ class ShardThreads {
     const options = { workerData: task, stdout: true, stderr: true };
     this.#workers = Array.from(
       { length: count },
-      // What the spec prints, this thread prints as well.
+      // The threads' output is discarded, because this thread already prints whatever the spec prints.
       () => new Worker(modulePath('cli/cluster/shard-thread'), options),
     );
     this.#shards = Promise.all(this.#workers.map((worker) => this.#shardOf(worker)));

@@ -45,13 +45,13 @@ const wrongLastSequence = 10_071;
 const unsentMax = 64;
 /** The number of messages to read ahead. */
 const readAheadMax = 64;
-/** What a frame has besides its integers. */
+/** The maximum number of bytes that a frame needs besides its integers. */
 const headBytesMax = 1000;
 /** The errors of a message that is refused for good: the stream is full, for example, or the message too large. */
 const finalErrors = ['JetStreamApiError', 'InvalidArgumentError', 'PermissionViolationError'];
 const retryMs = 500;
 const heartbeatMs = 1000;
-/** The time that the server gets for an answer. */
+/** The timeout for an answer from the NATS server. */
 const answerMsMax = 5000;
 
 /**
@@ -86,7 +86,7 @@ export async function connectCluster(
         ? username !== '' && { token: decodeURIComponent(username) }
         : { user: decodeURIComponent(username), pass: decodeURIComponent(password) }),
       ...(protocol === 'tls:' && { tls: {} }),
-      // A server can take long to start again.
+      // Reconnect forever, because a server can take long to restart.
       maxReconnectAttempts: -1,
       reconnectTimeWait: retryMs,
     });
@@ -179,7 +179,7 @@ export function urlOf(url: string): URL {
   );
 }
 
-/** Undefined if the text is malformed. It returns the result because the bundler removes a call whose result is unused. */
+/** Decodes the percent escapes of a text. Undefined if it is malformed. The result has to be returned, because the bundler removes a call whose result is unused. */
 function decode(text: string): string | undefined {
   try {
     return decodeURIComponent(text);
@@ -247,7 +247,7 @@ async function claimShard(
   const claims = new Map(lastClaims);
   let vacant = await areVacant([...claims.keys()]);
   if (vacant.some((shard) => claims.get(shard) !== 0)) {
-    // Their processes may have claimed them just now, or may be connecting again.
+    // A claimed shard may only look vacant: its process may have just claimed it, or may be reconnecting. So wait and look again.
     await delay(3 * retryMs);
     vacant = await areVacant(vacant);
   }
@@ -306,7 +306,7 @@ class NatsLink implements ClusterLink {
   readonly #server: Server;
   readonly #notes: Inbox<Note>;
   readonly #frames: Inbox<Frame>;
-  /** The end of what is being sent. */
+  /** Resolves when everything that is queued for sending has been handled. */
   #sending = Promise.resolve();
   #unconfirmed: Promise<void>[] = [];
   #unsentCount = 0;
@@ -329,7 +329,7 @@ class NatsLink implements ClusterLink {
 
   tell(note: Note): void {
     this.#enqueue(async () => {
-      // Whoever reads the note must be able to read what was sent before.
+      // Wait for the earlier frames first, so that a process that reads this note can also read them.
       await Promise.all(this.#unconfirmed);
       this.#unconfirmed = [];
       await this.#publish('notes', Buffer.from(JSON.stringify(note)));
@@ -371,7 +371,7 @@ class NatsLink implements ClusterLink {
     try {
       await manager.streams.info(stream);
     } catch (error) {
-      // Reading would wait for it forever.
+      // If the stream is gone, fail now, because the readers would wait forever.
       if ((error as JetStreamApiError).code === streamNotFound) this.#fail(error);
     }
     return vacantAmong(connection, prefix, shardsFrom(0, this.shardCount));
@@ -397,7 +397,7 @@ class NatsLink implements ClusterLink {
     const options = { subjects_filter: `${prefix}.left.*` };
     const { state } = await manager.streams.info(stream, options);
     if (Object.keys(state.subjects ?? {}).length < this.shardCount) return;
-    // If another process has removed it at the same time, this is an error that doesn't matter.
+    // This fails if another process has just removed the stream, which doesn't matter.
     await manager.streams.delete(stream);
   }
 
@@ -427,7 +427,7 @@ class NatsLink implements ClusterLink {
         await this.#server.client.publish(`${this.#place.prefix}.${subject}`, data, { msgID });
         return;
       } catch (error) {
-        // Anything else is a lost connection.
+        // Any other error means a lost connection, so try again.
         if (error instanceof Error && finalErrors.includes(error.name)) throw error;
         await delay(retryMs);
       }
@@ -492,7 +492,7 @@ function frameIn(data: Uint8Array): Frame {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   const end = 4 + bytes.readUInt32LE();
   const rest = JSON.parse(bytes.toString('utf8', 4, end)) as Omit<Frame, 'words'>;
-  // A copy begins at a multiple of four, as an array of integers must.
+  // The bytes are copied because an Int32Array must start at a multiple of four.
   return { ...rest, words: new Int32Array(Uint8Array.from(bytes.subarray(end)).buffer) };
 }
 

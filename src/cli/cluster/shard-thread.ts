@@ -8,7 +8,7 @@ import { searchShard, type FromShardThread, type ShardTask } from './cluster.ts'
 import { connectCluster } from './nats-link.ts';
 import { findSpec } from '../load/specs.ts';
 
-// The thread stays connected until the one that has started it ends it.
+// This thread stays connected until the main thread ends it.
 const { spec, properties, options, cluster } = workerData as ShardTask;
 const tell = (message: FromShardThread) => parentPort?.postMessage(message);
 try {

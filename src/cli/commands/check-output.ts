@@ -43,11 +43,11 @@ export interface FinishedCheck {
   readonly isPrinted: boolean;
   readonly seconds: number;
   readonly chosen: SearchChoice;
-  /** What keeps its progress. */
+  /** Where the check's progress is saved, so that it can be continued. */
   readonly saves: 'checkpoint' | 'cluster' | 'none';
 }
 
-/** What the output that a command line asks for shows of a result. */
+/** The parts of a result that the requested output needs, such as traces or coverage. */
 export function shownFor(request: CheckRequest): Shown {
   if (request.output.format === 'json') return { traces: 'files', coverage: 'all' };
   return isBrief(request.protocol, request.given)
@@ -121,7 +121,7 @@ async function printResult(
     const about = { spec, property: worst };
     await printText(await traceFormats[format].write(worst.trace, about, { theme }));
   } else {
-    // The verdict stands, and so does its exit code.
+    // If a trace can't be printed, the verdict and its exit code still apply.
     writeLine(stream, `\n${failureText(error, textOptions(given, stream))}`);
   }
 }
@@ -152,7 +152,7 @@ export function skippedLines(skipped: readonly string[], { columns, palette }: T
   return wrap(onOneLine(`Left out by --only: ${skipped.join(', ')}.`), columns).map(palette.warn);
 }
 
-/** A trace in a format is for a file or the next program, the verdict for people. */
+/** The stream for the verdict. If a trace format is requested, the trace gets stdout and the verdict goes to stderr. */
 function reportStream({ format }: Output): NodeJS.WriteStream {
   return isExchangeFormat(format) ? process.stderr : process.stdout;
 }
@@ -176,7 +176,7 @@ function nextStepText(
   const { worst } = result;
   const shown = isShort && worst !== undefined ? { ...result, properties: [worst] } : result;
   const { format, folder } = output;
-  // The suggested commands write something else.
+  // Drop `--format` and `--theme`, because the suggested commands print a different kind of output.
   const argv = argvWithout(given, result.model.protocol, ['format', 'theme']);
   const hint = replayHint(shown, {
     argv,
@@ -204,7 +204,7 @@ function isNpmStart({ argv }: CheckInput): boolean {
 function weaknessCommand({ model }: ExplainedCheck, given: CheckInput, property: string): string {
   const only = flagFor('only', model.protocol.parameters);
   if (isNpmStart(given)) return `npm start -- ${only} ${property}`;
-  // These belong to a check of all properties.
+  // These options only make sense for a check of all properties.
   const left = [
     'only',
     'checkpoint',
@@ -259,7 +259,7 @@ function sayHowToContinue(
   }
 }
 
-/** A search with fewer states was cut short on purpose. */
+/** Other searches are only suggested after this many states. A smaller search was cut short on purpose. */
 const largeStatesMin = 10_000;
 
 /** Names the flags that have kept other searches from helping one that didn't finish. */

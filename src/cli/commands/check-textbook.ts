@@ -26,7 +26,7 @@ export function preferringTextbookRuns(request: CheckRequest) {
   const known = new Map<string, Trace | undefined>();
   const firstFitting = (property: PropertyResult, found: Trace) =>
     textbookTrace(found, { spec, property }, ({ title }, { problem }) => {
-      // A run that doesn't fit only matters if you want its slide.
+      // A textbook run that doesn't fit the model is only worth a message if its slide was requested.
       if (output.format === 'svg')
         writeLine(
           process.stderr,
@@ -51,7 +51,7 @@ function showsTextbookRuns({ given, output }: CheckRequest): boolean {
   return output.format !== 'json' && given.options.verbose !== true;
 }
 
-/** The states of the short search that goes with a replayed violation. The audits need the steps of a search. */
+/** The limit on states for the short search that accompanies a replayed violation, because the audits need the steps of a search. */
 const shortStatesMax = 500;
 
 /**

@@ -158,7 +158,7 @@ function startTimer(): () => number {
   return () => Math.round(performance.now() - started) / 1000;
 }
 
-/** What keeps the progress of a check. */
+/** Where the progress of a check is saved: in a checkpoint, in a cluster, or nowhere. */
 function savedBy(checkpoint: unknown, cluster: unknown): FinishedCheck['saves'] {
   if (checkpoint !== undefined) return 'checkpoint';
   return cluster === undefined ? 'none' : 'cluster';
@@ -254,9 +254,9 @@ function searchVisibly(
   );
 }
 
-/** Most checks end within this processor time, which doesn't depend on how busy the machine is. */
+/** The processor time after which a check reports what keeps growing. Most checks end before that. */
 const growthAfterMs = 5000;
-/** With a constraint, much that grows comes to an end, but not all. */
+/** Like {@link growthAfterMs}, for a model with a constraint. It is longer, because a constraint ends most growth eventually. */
 const boundedGrowthAfterMs = 12_000;
 /** A search that has taken this much processor time names the parts of the state with the most values. */
 const largestAfterMs = 10_000;

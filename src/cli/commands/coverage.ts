@@ -22,7 +22,7 @@ const otherOptions = ['spec', 'statesMax', 'events', 'json', 'ascii', 'color'] a
 export const coverageCommand: CommandRun<CoverageInput> = async (typed) => {
   const records = readCoverage(typed.argument);
   const openFor = (group: readonly CoverageRecord[]) => {
-    // Tests know only the id of a protocol, and the others its file.
+    // Prefer a record that isn't from a test, because tests know only the id of a protocol, and not its file.
     const named = group.find(({ source }) => source !== 'tests') ?? group[0];
     return openSpec(typed, typed.options.spec ?? named?.spec);
   };

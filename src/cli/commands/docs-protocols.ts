@@ -113,7 +113,7 @@ async function documented(
   { protocol, file, readme, results }: FoundSpec,
   options: StudyOptions & Pick<Wanted, 'folder' | 'writes'> & { readonly turn: Promise<void> },
 ): Promise<DocumentResult> {
-  // Entry points of src do not import each other, so this uses the public name.
+  // Entry points of src don't import each other, so this imports the module that docgen provides for commands.
   const { documentProtocol } = await import('../../docgen/for-commands.ts');
   if (options.signal?.aborted === true)
     return { files: [], checked: 0, known: 0, interrupted: true, gaps: [] };

@@ -198,7 +198,7 @@ async function fillSections(
   let { text } = charted;
   let gaps: readonly string[] = [];
   if (protocols.length === 0) {
-    // This says how to mark a section.
+    // The page has no sections, so this throws the error that explains how to mark one.
     if (!charted.hasCharts) docgen.withSection(present, 'chart', '');
   } else if (!charted.hasCharts || docgen.hasProtocolSections(present)) {
     if (protocols.length > 1)
@@ -209,7 +209,7 @@ async function fillSections(
       );
     const [spec] = protocols as [FoundSpec];
     const { protocol } = spec;
-    // A file without sections is refused before the checks.
+    // This throws for a file without sections, before any time is spent on checks.
     docgen.withSections(present, protocol, []);
     const selection = { sizes, mutations: [] };
     const found = await withChecks(given, limits, async (optionsFor) =>

@@ -94,7 +94,7 @@ export const drawCommand: CommandRun<DrawInput> = async (typed) => {
   return exitCodes.holds;
 };
 
-/** The endings of files that would be broken with SVG or text in them. */
+/** Matches the extensions of picture formats that `draw` can't write. Such a file would be broken with SVG or text in it. */
 const otherPictures = /\.(?:png|jpe?g|gif|webp|avif|bmp|tiff?|pdf|eps)$/i;
 
 interface Drawing {
@@ -278,7 +278,7 @@ async function chartOf(model: Model, { found, given }: Drawing): Promise<Drawn> 
   throw new FaultlineError('FL601', `There is no chart "${name}".`, didYouMean(name, names, use));
 }
 
-/** A machine from generated arguments or variables shows its delays as its page does: as they are written, or as not known. */
+/** Chooses the function that outlines a machine. For a machine made from generated arguments or variables, it shows delays as written or as unknown, like the machine's page. */
 async function chooseOutliner({ protocol, file }: FoundSpec): Promise<typeof outlineWithCode> {
   const { madeWith, unloaded } = protocol.machine ?? {};
   if (madeWith === undefined && unloaded?.lacksVariables !== true) return outlineWithCode;

@@ -139,7 +139,7 @@ function detailsText(protocol: Protocol, spec: string, { columns, palette }: Tex
   ].join('\n');
 }
 
-/** The list is useful even if a size is invalid, and `check` explains the error. */
+/** The core of a protocol, without its options. Undefined if a size is invalid: the list is still useful, and `check` explains the error. */
 function coreIfValid(protocol: Protocol): Core | undefined {
   try {
     return coreOf(protocol);
@@ -172,7 +172,7 @@ function listLines([title, entries]: List, columns: number): readonly string[] {
   return ['', title, ...lines];
 }
 
-/** Only random walks can run programs and connections. */
+/** The command that checks a protocol: `walk` if it has programs or connections, and otherwise `check`. */
 function checkingCommand(protocol: Protocol): 'check' | 'walk' {
   try {
     return needsLiveRuns(modelForRuns(protocol, {})) ? 'walk' : 'check';

@@ -30,7 +30,7 @@ interface Replayed {
   readonly about: AboutTrace;
   /** What the replay has covered and left out, as sentences. */
   readonly notes: readonly string[];
-  /** Whether it has decided nothing, although it should have. */
+  /** Whether the replay has compared nothing, because the trace's states differ only in variables that the model lacks. */
   readonly isEmpty?: boolean;
   /** For a trace of another tool: the number of its states, and its variables that name nothing in the model. */
   readonly matched?: ReplayJson['matched'];
@@ -64,7 +64,7 @@ export const replayCommand: CommandRun<ReplayInput> = async (given) => {
   } else {
     await printText(await traceFormats[format].write(trace, about, { theme, text }));
     const lines = notes.flatMap((note) => wrap(onOneLine(note), text.columns)).join('\n');
-    // Other formats are for a file or the next program.
+    // With another format, stdout is for a file or another program, so the notes don't go there.
     if (lines !== '' && format === 'text') writeOut(`\n${lines}\n`);
     else if (lines !== '') writeOut(`${lines}\n`, process.stderr);
   }
@@ -72,7 +72,7 @@ export const replayCommand: CommandRun<ReplayInput> = async (given) => {
   return isEmpty ? exitCodes.unknown : exitCodes.holds;
 };
 
-/** A run that claims no result. It is cut off at a violation that it passes through. */
+/** Replays a run that names no property. If the run passes through a violation, it is cut off there. */
 function checkedRun(whole: Trace, spec: string): Replayed {
   const passed = upToViolation(whole);
   if (passed === undefined) return { trace: whole, about: { spec }, notes: [] };

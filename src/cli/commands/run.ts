@@ -68,7 +68,7 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
       childModule: modulePath('cli/run-child'),
       childArguments: (process) => {
         const { size, parameters, mutation } = choices;
-        // On macOS and Windows, `a` and `A` are one name, and Windows reserves names such as `aux`.
+        // The index makes the file name safe: macOS and Windows treat `a` and `A` as one name, and Windows reserves names such as `aux`.
         const name = `${model.processes.findIndex(({ id }) => id === process)}-${process}`;
         const storage = join(data, `${name}.log`);
         const { speed } = plan;
@@ -82,7 +82,7 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
           isOnTime: plan.chaos.size === 0,
           startedAt: Math.floor(performance.timeOrigin),
         };
-        // An argument holds only 128 KiB, and the events of a machine can be larger.
+        // The settings go into a file, because an argument holds only 128 KiB, and the events of a machine can be larger.
         const file = join(data, `${name}.json`);
         writeFileSync(file, JSON.stringify(task));
         return [file];
@@ -252,7 +252,7 @@ async function report(
   }
   await printText(`${[...lines, ...drawn].join('\n')}\n`);
   try {
-    // The next run may not show it again.
+    // Always save the counterexample, because the next run may not reproduce it.
     makeFolder(folder);
     if (followed.readsClock) {
       await printText(`\n${keepLog(followed, given, { folder, log, spec, seed })}\n`);

@@ -60,7 +60,7 @@ export const validateCommand: CommandRun<ValidateInput> = async (typed) => {
     follower.end();
     return { ...result, visited };
   };
-  // The charts come first, because they also know what a process has sent if a crash has cut off its log.
+  // Try the exact charts before the log rules, because the charts also know what a process has sent if a crash has cut off its log.
   const exact = await follow(true);
   const isFinal =
     exact.code === exitCodes.holds ||
@@ -76,7 +76,7 @@ export const validateCommand: CommandRun<ValidateInput> = async (typed) => {
 const passedByRules =
   'The log differs from the charts in ways that the protocol allows. Not checked: whether a process omits a message.';
 
-/** How many places of cut lines are named. */
+/** The maximum number of truncated lines whose places are listed. */
 const placesMax = 5;
 
 /** What was not read, as sentences. */
@@ -103,7 +103,7 @@ const optionalKinds: readonly OptionalKind[] = [
   'observed',
 ];
 
-/** What the whole log lacks. */
+/** What a log lacks as a whole, such as kinds of events or silent processes. */
 interface Missing {
   readonly unlogged: readonly OptionalKind[];
   /** The processes without any event. */
@@ -143,7 +143,7 @@ async function validated(
     explained += 1;
     judge();
   };
-  // The events of one log are in order. Those of several machines may have happened in another.
+  // The events of one log are in order, but the order between the logs of several machines is uncertain.
   const merger = new LogMerger(follower, onTaken, { isUnordered: series.length > 1 });
   let unexplained: Unexplained | undefined;
   // An event may wait for others, so it need not be the last one that was read.

@@ -62,7 +62,7 @@ export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   return exitCodeOf(result);
 };
 
-/** Walks that Ctrl-C has ended keep their violations, but pass nothing. */
+/** Marks the result of walks that Ctrl-C has ended. Violations stay, but no property passes. */
 function asUnfinished(result: WalkResult): WalkResult {
   const unlessPassed = <Judged extends { readonly verdict: string }>(one: Judged): Judged =>
     one.verdict === 'no violation found' ? { ...one, verdict: 'unknown' } : one;
@@ -92,7 +92,7 @@ async function walkLive(model: Model, options: AsyncWalkOptions, command: string
   });
 }
 
-/** Short seeds are easy to type. */
+/** The upper limit of a random seed. Short seeds are easy to type. */
 const seedEnd = 1_000_000;
 
 function planOf(given: WalkInput): WalkOptions {

@@ -34,7 +34,7 @@ export async function loadLab(): Promise<LabFiles> {
 export function saveLab(files: LabFiles): void {
   const params = {
     [constants.BROTLI_PARAM_QUALITY]: 9,
-    // The repetitions are megabytes apart.
+    // The largest window is needed because repeated content is megabytes apart.
     [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS,
   };
   fs.writeFileSync(`${path}.new`, brotliCompressSync(JSON.stringify([...files]), { params }));

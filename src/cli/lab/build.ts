@@ -111,7 +111,7 @@ async function dataFiles(top: string): Promise<LabFiles> {
 async function storyFiles(): Promise<LabFiles> {
   const files = new Map<string, string>();
   const steps = courses.flatMap((course) => course.steps.map(({ lesson }) => lesson));
-  // The last two are in no course, but saved links lead to their pages.
+  // The two extra lessons are in no course, but saved links lead to their pages.
   for (const id of new Set([...steps, 'a-lock-for-two', 'two-holders-one-writer'])) {
     const page = await storyOf(id)
       .then((story) => story && storyPage(story))

@@ -9,7 +9,7 @@ import { loadLab } from './archive.ts';
 import { serveLab } from './serve.ts';
 import { labSite } from './site.ts';
 
-/** More steps than this would make the page slow. */
+/** The maximum number of steps to send to the page. More would make it slow. */
 const stepsMax = 10_000;
 /** How often the page receives new steps, in milliseconds. */
 const pauseMs = 200;

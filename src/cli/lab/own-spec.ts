@@ -31,7 +31,7 @@ export async function ownFiles(found: FoundSpec, isWatched: boolean): Promise<La
     const listed: ListedSpec = {
       name: id,
       title,
-      // Not a hash: a late request gets newer code, which the browser would keep for an edit that is undone.
+      // The query is random instead of a hash. A late request could get newer code for an old hash, and the browser would reuse that code once the edit is undone.
       module: isWatched ? `${ownModule}?${randomUUID()}` : ownModule,
       protocol: id,
       path: spec,

@@ -26,11 +26,11 @@ const types: Readonly<Record<string, string>> = {
   '.json': 'application/json; charset=utf-8',
 };
 
-/** The page loads nothing from other hosts. Searches generate code, so `unsafe-eval` is needed. */
+/** The Content Security Policy of the lab, which loads nothing from other hosts. Searches generate code, so `unsafe-eval` is needed. */
 const policy =
   "default-src 'self'; script-src 'self' 'unsafe-eval'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; object-src 'none'; base-uri 'self'";
 
-/** A story is one file, with its own script. */
+/** The Content Security Policy of a story's page, which is one file with an inline script. */
 const storyPolicy =
   "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; base-uri 'none'";
 

@@ -18,7 +18,7 @@ export interface Story {
   readonly protocol: Protocol;
   readonly lesson: Lesson;
   readonly stage: TellStage;
-  /** From the initial state on. */
+  /** The steps of the lesson, from the initial state on. */
   readonly path: readonly Step[];
   /** The number of steps before the story. */
   readonly from: number;

@@ -106,12 +106,12 @@ function watch(found: FoundSpec, known: string | undefined, changed: () => void)
     stamps = now;
     const bundled = await importedFiles(found.file, ownBundle(found));
     const all = new Set(bundled.files.flatMap((file) => [file, dirname(file)]));
-    // An error hides the other files.
+    // After an error, the bundler doesn't list all files, so keep watching the earlier ones too.
     const next = [...(bundled.isWhole ? all : new Set([...paths, ...all]))];
-    // Other files are looked at again, since they may have changed in the meantime.
+    // If the set of files has changed, check them again, because the new ones may have changed in the meantime.
     if (next.join() !== paths.join()) stamps = undefined;
     paths = next;
-    // A file that has its old text again may have been empty while the last version was built.
+    // Compare the times too: a file with its old text may have been empty while the last version was built.
     const isSame = bundled.version === version && stampOf(sources.files) === sources.stamps;
     version = bundled.version;
     sources = { files: bundled.files, stamps: stampOf(bundled.files) };
@@ -127,7 +127,7 @@ const rebuildMaxMs = 60_000;
 
 function startRebuild(task: RebuildTask, tell: (result: RebuildResult) => void): ChildProcess {
   const child = fork(modulePath('cli/lab/rebuild'), { stdio: ['pipe', 'ignore', 'pipe', 'ipc'] });
-  // An argument holds only 128 KiB. If the child is replaced before it has read this, the error means nothing.
+  // The task goes to stdin, because an argument holds only 128 KiB. A write error only means that the child was replaced before reading it.
   child.stdin?.on('error', () => undefined).end(JSON.stringify(task));
   let result: RebuildResult | undefined;
   let printed = '';
@@ -141,7 +141,7 @@ function startRebuild(task: RebuildTask, tell: (result: RebuildResult) => void):
   child.on('message', (message) => (result = message as RebuildResult));
   child.on('close', () => {
     clearTimeout(limit);
-    // A newer version has replaced it.
+    // The child was killed because a newer version of the spec has replaced its task.
     if (child.killed && result === undefined) return;
     // A spec that ends the process is reported on stderr.
     tell(result ?? { kind: 'failed', problem: printed.trim() });
@@ -159,7 +159,7 @@ function fileRequests(found: FoundSpec, files: Map<string, string>): Services['r
       'own/save',
       ({ text, before }: { readonly text: string; readonly before: string | undefined }) => {
         const now = textOf(file);
-        // Another program has changed or deleted it: the user decides.
+        // Another program has changed or deleted the file, so the user has to decide.
         if (now !== before) return { kind: 'changed', now };
         replaceFile(file, text, fs);
         return { kind: 'saved' };

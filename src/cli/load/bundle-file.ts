@@ -44,7 +44,7 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
   const users = new Set<string>();
   const { outputFiles } = await build({
     entryPoints: [entry],
-    // Errors name files from here.
+    // Errors show paths relative to this folder.
     absWorkingDir: process.cwd(),
     outfile: join(folder, 'spec.mjs'),
     write: false,
@@ -53,14 +53,14 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     platform: 'node',
     // Later syntax, such as `using`, becomes plain calls, which the analyses of a chart's functions can follow.
     target: 'node26',
-    // Those of Node. Without a list, esbuild adds "module", which Node doesn't know.
+    // These are Node's export conditions. Without a list, esbuild adds "module", which Node doesn't know.
     conditions: ['node', 'module-sync'],
     // A chart shows the names of the functions in it.
     keepNames: true,
     jsx: 'automatic',
     sourcemap: 'external',
     logLevel: 'silent',
-    // Vite defines it, and applications read it when they load.
+    // Vite defines `import.meta.env`, and applications read it when they load.
     define: {
       'import.meta.env': JSON.stringify(viteVariables(folder)),
       'import.meta.glob': '$glob',
@@ -88,7 +88,7 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
   };
 }
 
-/** What a bundle does without. */
+/** What a partial bundle replaces: missing globals, and files that don't compile. */
 interface Gaps {
   /** The code to use for globals, by name. */
   readonly globals: Readonly<Record<string, string>>;
@@ -118,7 +118,7 @@ export async function bundlePartly(
 export function viteVariables(folder: string): Readonly<Record<string, string | boolean>> {
   let root = folder;
   while (!existsSync(join(root, 'package.json')) && root !== dirname(root)) root = dirname(root);
-  // A fresh clone has only the example.
+  // `.env.example` counts too, because a fresh clone has no other such file.
   const files = ['.env.example', '.env', '.env.local', '.env.development', '.env.development.local']
     .map((name) => join(root, name))
     .filter((path) => existsSync(path));
@@ -175,7 +175,7 @@ function entryFile(path: string): Plugin {
   };
 }
 
-/** Marks the requests of {@link missingImports}, which the other plugins answer. */
+/** Marks the resolve requests that {@link missingImports} makes itself, so that only the other plugins answer them. */
 const tried = Symbol('tried');
 
 const missingImports = ({ broken }: Gaps): Plugin => ({
@@ -184,7 +184,7 @@ const missingImports = ({ broken }: Gaps): Plugin => ({
     bundling.onResolve({ filter: /./, namespace: 'file' }, async (args) => {
       const { path, kind, importer, resolveDir, namespace } = args;
       if (args.pluginData !== undefined) return undefined;
-      // esbuild would wrap such a module, and all that it imports, in functions that can only fail as a whole.
+      // Leave out modules that are loaded on demand. esbuild would wrap them, and all their imports, in functions that can only fail as a whole.
       const isLate =
         kind === 'dynamic-import' || (kind === 'require-call' && /\.tsx?$/.test(importer));
       const options = { kind, importer, resolveDir, namespace, pluginData: tried };
@@ -255,7 +255,7 @@ function sharedUrl(path: string): string {
   return path === 'faultline' || path === '#faultline' ? index : import.meta.resolve(path);
 }
 
-/** Marks the requests of a plugin to esbuild, which would otherwise come back to it. */
+/** Marks the resolve requests that a plugin makes itself, so that esbuild doesn't pass them back to that plugin. */
 const asked = Symbol('asked');
 const inPackage = /[\\/]node_modules[\\/]/;
 
@@ -272,7 +272,7 @@ function packagesFor(host: 'node' | 'browser'): Plugin {
         // The filter lets the absolute paths of Windows pass.
         if (args.pluginData === asked || kind === 'entry-point' || isAbsolute(path))
           return undefined;
-        // SvelteKit makes the first ones up, and the last one exists only inside the editor.
+        // SvelteKit generates `$app/*` and `$env/*`, and `vscode` exists only inside the editor.
         if (/^\$(?:app|env)\/|^vscode$/.test(path)) return { path, namespace: 'asset' };
         if (isBuiltin(path)) {
           return host === 'node' ? { path, external: true } : { path, namespace: 'asset' };
@@ -290,7 +290,7 @@ function packagesFor(host: 'node' | 'browser'): Plugin {
           return isJsx ? { path, namespace: 'asset' } : (unbuiltPackage(args) ?? found);
         }
         const { path: file, external } = found;
-        // esbuild finds it again by itself, because it ignores the tsconfig.json of a file that a plugin found.
+        // Let esbuild resolve the file again itself, because it ignores the tsconfig.json of a file that a plugin has resolved.
         if (external || host === 'browser' || !runs(file)) return undefined;
         if (kind.startsWith('require')) return { path: file, external: true };
         if (isCommonJs(file)) return { path: file, namespace: 'commonjs' };
@@ -318,7 +318,7 @@ function isCommonJs(file: string): boolean {
   return packageIn(folder)?.type !== 'module';
 }
 
-/** The packages whose XState is another copy, by folder: its machines would not be those of this one. */
+/** Caches, by folder, whether a package uses another copy of XState. The machines of that copy wouldn't work with Faultline's. */
 const otherXState = new Map<string, boolean>();
 
 function hasOtherXState(file: string): boolean {

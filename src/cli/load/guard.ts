@@ -19,14 +19,14 @@ export interface BlockedAttempt {
 export const guard = {
   /** Whether the process runs under the permission model. */
   isOn: false,
-  /** Whether it does so to call the factory of a single file. Unlike in a worker, that file's top level may use the system. */
+  /** Whether the process is guarded in order to call the factory of a single file. Unlike in a worker, that file's top level may use the system. */
   isForFactory: false,
   /**
    * Whether only files are guarded so far. The top level of a single file may start processes and use the network, because
    * its machine may depend on their answers. That ends before Faultline calls a function of the file.
    */
   guardsOnlyFiles: false,
-  /** Whether the top level has used that freedom, so that a guarded copy of the file would differ. */
+  /** Whether the file's top level has started a process or used the network, so that a fully guarded copy of the file would differ. */
   hasUsedSystem: false,
   /** Whether the parent process has already run the top level of the user's file, and has shown its output. */
   isSecondRun: false,
@@ -97,7 +97,7 @@ export function addAttempt(attempt: BlockedAttempt): void {
 
 /** The attempts so far, also those of the processes that this one has started. */
 export function blockedAttempts(): readonly BlockedAttempt[] {
-  // Several processes report at once.
+  // Sort the attempts, because several processes report them in no fixed order.
   return [...attempts.values()].sort((first, second) =>
     first.place.localeCompare(second.place, 'en', { numeric: true }),
   );

@@ -10,7 +10,7 @@ import { withoutStubs } from './guard.ts';
 import { callBack, intercept, noteAttempt, type Replacement } from './guarded-calls.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
-/** What a function does with an argument. `opens` depends on the flags, and `inspects` reads a copy. */
+/** What a function of `node:fs` does with a path argument. `opens` depends on the flags, and `inspects` reads a copy. */
 type Use = 'reads' | 'inspects' | 'writes' | 'removes' | 'opens';
 
 /** The functions of `node:fs` by the uses of their first arguments. Streams call `open` and `write`. */
@@ -24,13 +24,13 @@ const fileFunctions: readonly (readonly [uses: readonly Use[], names: string])[]
   [['removes', 'writes'], 'rename'],
 ];
 
-/** These are skipped: a link among the copies could lead to a real file. */
+/** The functions that make links. Guarded code skips them, because a link among the copies could lead to a real file. */
 const linkingFunctions = ['link', 'symlink'];
 
 const flushingMethods = ['sync', 'datasync'];
 const attributeMethods = ['chmod', 'chown', 'utimes'];
 
-/** A larger file, such as a log, starts empty. */
+/** The maximum size of a file that is copied for guarded code. The copy of a larger file, such as a log, starts empty. */
 const copiedBytesMax = 2 ** 26;
 
 /** The only folder in which Node lets this process write. */

@@ -2,10 +2,10 @@
 // oxlint-disable-next-line no-restricted-exports -- Vite's module has a default export.
 export default class IdleWorker extends EventTarget {
   postMessage(): void {
-    // Nothing runs that could receive it.
+    // There is no worker that could receive the message.
   }
 
   terminate(): void {
-    // Nothing runs that could be stopped.
+    // There is no worker to stop.
   }
 }

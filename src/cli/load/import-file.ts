@@ -21,7 +21,7 @@ import {
   type WrittenPlace,
 } from './written-code.ts';
 
-/** For each file that was imported, a function at its top level. */
+/** For each imported file, a function that is defined at its top level, and so closes over the file's variables. */
 export const scopes = new Map<string, () => unknown>();
 
 /** The exports of a module, by name. */
@@ -30,7 +30,7 @@ export type Exports = Readonly<Record<string, unknown>>;
 /** The bundles of the files that were imported, by path. */
 const bundles = new Map<string, Bundle>();
 
-/** The last bundle first. */
+/** For each bundle, the function that finds its code in the user's files. The newest bundle comes first. */
 const placeFinders: FindPlace[] = [];
 
 /**
@@ -64,7 +64,7 @@ export async function importFile(
       { ...bundle, text: `${bundle.text}\nexport const faultline$$scope = () => undefined;` },
       'faultline-spec-',
     );
-    // A partial load gives up on single statements.
+    // A partial load needs no limit on waiting as a whole, because each of its statements has one.
     const { faultline$$scope, ...exports } = await (how === 'whole'
       ? unlessBlocked(loading)
       : loading);
@@ -72,7 +72,7 @@ export async function importFile(
     return exports;
   } finally {
     stdout.write = write;
-    // Some packages for browsers replace it with an imitation.
+    // Restore `URL`, which some packages for browsers replace with an imitation.
     globalThis.URL = URL;
   }
 }
@@ -162,7 +162,7 @@ async function importText(
 ): Promise<Exports> {
   const folder = temporaryFolder(prefix);
   const remove = () => rmSync(folder, { recursive: true, force: true });
-  // The file may never finish loading.
+  // Remove the temporary file on exit too, in case it never finishes loading.
   process.on('exit', remove);
   // A logger may copy all output to a file, and would then run whenever Faultline prints.
   const writers = [process.stdout, process.stderr].map(

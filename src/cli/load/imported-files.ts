@@ -46,7 +46,7 @@ export function stampOf(paths: readonly string[]): string {
         const { mtimeMs, size } = statSync(path);
         return `${mtimeMs} ${size}`;
       } catch {
-        // Also a path that leads through a file, which a wrong import can name.
+        // Any error counts as a missing file, including a path through a file, which a wrong import can name.
         return 'missing';
       }
     })

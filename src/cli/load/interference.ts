@@ -76,7 +76,7 @@ export async function whileWatching<Value>(
     await setImmediate();
     return loaded;
   } catch (error) {
-    // What the file has begun may fail later, too. The first error says more.
+    // Ignore later errors from what the file has started. The first error is the most informative.
     loading.isProgram = true;
     throw error;
   } finally {
@@ -180,7 +180,7 @@ function watchProcess(): void {
   const fail = (what: string, fix: string) => (error: unknown) => {
     // Errors after the result is printed don't affect it, and neither do errors that only a second copy causes.
     if (isEnding() || isOfCopy(error) || spec!.isProgram) return;
-    // A client reports in its own words that the guard has kept it from connecting.
+    // If the guard has blocked a connection, ignore the errors with which a client library reports that.
     if (hasFailedAttempts() && !(error instanceof Error && originOf(error.stack ?? '').isOwn))
       return;
     const left = leftError(error, what, fix);

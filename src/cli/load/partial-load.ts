@@ -23,7 +23,7 @@ export function withEachStatementTried(code: string): string {
   try {
     program = parse(code, { ecmaVersion: 'latest', sourceType: 'module' });
   } catch {
-    // It then loads completely or not at all, and Node.js reports any error.
+    // If the code can't be parsed here, it loads completely or not at all, and Node.js reports any error.
     return code;
   }
   let tried = '';
@@ -38,7 +38,7 @@ export function withEachStatementTried(code: string): string {
 
 function triedStatement(statement: SyntaxNode, text: string): string {
   if (statement.type === 'ImportDeclaration') {
-    // A name that XState lacks is a mistake in the machine itself.
+    // A failed import from XState isn't stubbed, because it is a mistake in the machine itself.
     if (
       /\/(?:node_modules\/xstate\/|xstate-oldest\/|watched-xstate\b)/.test(
         String(statement.source.value),
@@ -146,7 +146,7 @@ export class PartialLoad {
   };
 
   standIn(variable: string): object {
-    // esbuild calls what a file imports from CommonJS after the package.
+    // esbuild names the variable for a CommonJS import after the package, as in `import_lodash2`.
     const name = variable.replace(/^import_(.*?)\d*$/, '$1');
     this.#names.push(name);
     return standIn(name, () => this.#isLoading);
@@ -175,7 +175,7 @@ export class PartialLoad {
     const examples = [...this.#examples].map(
       ([name, value]) => `${name} isn't set, and is assumed to be "${value}"`,
     );
-    // They come first and count as one, because a result lists only a few reasons.
+    // The assumed variables come first and count as one reason, because a result lists only a few reasons.
     const assumed = examples.length === 0 ? [] : [examples.join('; ')];
     return {
       names: this.#names,

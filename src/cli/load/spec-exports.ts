@@ -51,7 +51,7 @@ export function chosenProtocol(module: Exports, { path, id, notes }: ExportChoic
   const ready = machinesIn(exports, path);
   const isReady = protocols.length > 0 || ready.some(isWanted);
   const made = isReady ? [] : machinesIn(machinesMade(exports, path, notes), path);
-  // Of a protocol that isn't exported, the machines alone say little.
+  // If a file declares a protocol but doesn't export it, its machines are only parts, and shouldn't be checked alone.
   const isPart = id === undefined && !isReady && hiddenResult(path, 'defineProtocol') !== undefined;
   const isFound = isReady || isPart || made.some(isWanted);
   const hidden = isFound ? [] : machinesIn(hiddenIn(module), path);
@@ -103,7 +103,7 @@ export function offeredBy(
     machinesIn(found, path).map((one) => ({ ...one, access }));
   const ready = [...listed('exported', exports), ...listed('hidden', hiddenIn(module))];
   if (protocols.length > 0) return { protocols, machines: ready };
-  // What `createMachine` takes is a machine of its own only if the file makes none.
+  // An exported configuration for `createMachine` counts as a machine only if the file makes no machine itself.
   const makers = Object.entries(exports).filter(
     ([, one]) => typeof one === 'function' || ready.length === 0,
   );
@@ -111,7 +111,7 @@ export function offeredBy(
     'made',
     Object.fromEntries(makers.map(([name, one]) => [name, madeOf(one, {})])),
   );
-  // Nothing can ask for these, but each tells its machine to those who listen.
+  // Unexported factories can't be asked for by name, but calling them lets the listeners for new machines record theirs.
   for (const one of Object.values(hiddenIn(module))) if (typeof one === 'function') madeOf(one, {});
   return { protocols, machines: [...ready, ...made] };
 }

@@ -43,7 +43,7 @@ export interface FoundSpec {
   readonly lessons?: readonly Lesson[];
   /** The statement that imports the machine, if the file exports it as it is. */
   readonly machineImport?: string | undefined;
-  /** What the modules of the user's file remember. */
+  /** The variables that the modules of the user's file keep outside the charts. */
   readonly variables?: SharedVariables;
 }
 
@@ -75,7 +75,7 @@ export async function findSpec(
     if (!hasProtocol(exports, id)) interference?.discardLogs();
     protocol = chosenProtocol(exports, { path, id, notes });
   } catch (error) {
-    // An actor that the file has started may fail for the same reason, and says less about it.
+    // Ignore uncaught errors from now on. An actor that the file has started may fail for the same reason, with a less useful error.
     interference?.settleErrors(true);
     throw error;
   }
@@ -92,7 +92,7 @@ export async function findSpec(
   const { bundledCode, importCopy, scopes } = await import('./import-file.ts');
   const { SharedVariables } = await import('../../testing/closures/shared-variables.ts');
   if (guard.hasUsedSystem) return { ...found, variables: new SharedVariables() };
-  // What was generated for the machine doesn't have to be found again.
+  // Reuse the values that were already generated for the machine.
   const known = protocol.machine?.assumed ?? {};
   const all = {
     ...known,
@@ -121,7 +121,7 @@ export async function findSpec(
   return { ...found, variables };
 }
 
-/** A protocol declares its own events, so its notes aren't read. */
+/** The assumptions about a machine's environment. They aren't read for a protocol, which declares its own events. */
 async function notesFrom(
   surroundings: MachineNotes | (() => Promise<MachineNotes>),
   isProtocol: boolean,
@@ -255,7 +255,7 @@ async function requireFile(path: string): Promise<void> {
   throw new FaultlineError('FL602', what, fix);
 }
 
-/** Undefined if there is no such file, or if it is a link to itself. */
+/** The stats of a file. Undefined if there is no such file, or if it is a link to itself. */
 function statsOfFile(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });

@@ -130,9 +130,9 @@ async function exportOfHidden(text: string, loader: Loader): Promise<string> {
     /\bcreateMachine\(\s*(?!(?:this|null|undefined|true|false)\b)([A-Z_a-z]\w*)\s*[,)]/g,
   ))
     names.push(name!);
-  // Only in an ES module: another one has a single export.
+  // Only an ES module can take an extra export. A CommonJS module has a single one.
   if (names.length === 0 || !/^(?:import|export)\b/m.test(await codeOnly(text, loader))) return '';
-  // The line may be in a comment or a function.
+  // Test each name with `typeof`, because the line that declares it may be inside a comment or a function.
   const fields = [...new Set(names)].map(
     (name) => `...(typeof ${name} !== 'undefined' && { ${name} })`,
   );
@@ -147,5 +147,5 @@ async function codeOnly(text: string, loader: Loader): Promise<string> {
   return (await compiled.catch(() => ({ code: text }))).code;
 }
 
-/** Styles, pictures and whatever else only a bundler understands: no machine depends on them. */
+/** The empty module that replaces styles, pictures and other assets. No machine depends on them. */
 const asset = { contents: 'module.exports = {};' };

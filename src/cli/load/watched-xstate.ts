@@ -3,7 +3,7 @@ import * as xstate from 'xstate';
 
 export * from 'xstate';
 
-/** XState's `setup` discards `types`, but passes `schemas` on to its machines. So `declaresTypes` finds these instead. */
+/** XState's `setup`, but a machine with `types` also gets `schemas`. XState discards `types`, so `declaresTypes` looks for `schemas` instead. */
 export function setup(options: { readonly types?: object; readonly schemas?: unknown }): unknown {
   if (options.types === undefined) return xstate.setup(options);
   return xstate.setup({ ...options, schemas: options.schemas ?? {} });

@@ -23,13 +23,13 @@ export interface WrittenPlace {
   readonly file: string;
   /** The text of the file. */
   readonly source: string;
-  /** From 1. */
+  /** The line number, from 1. */
   readonly line: number;
-  /** From 0. */
+  /** The column, from 0. */
   readonly column: number;
 }
 
-/** Finds compiled code. If it occurs several times, the last one up to a line of the bundle is meant, from 0. */
+/** Finds compiled code in the user's files. If it occurs several times, the last occurrence up to line `near` of the bundle counts, from 0. */
 export type FindPlace = (compiled: string, near?: number) => WrittenPlace | undefined;
 
 /**
@@ -63,5 +63,5 @@ export function writtenPlacesIn({ code, sourceMap }: Bundle, folder: string): Fi
   };
 }
 
-/** A label shows only the beginning of a function. */
+/** The maximum number of lines to read of a function, because a label shows only its beginning. */
 const linesMax = 60;

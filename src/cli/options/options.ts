@@ -138,7 +138,7 @@ export function exitCodeOf(
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }
 
-/** The rest is for XState, the tables and other programs. */
+/** The share of the available memory that states may take. The rest is for XState, the tables and other programs. */
 const shareOfStates = 0.6;
 
 /** The bytes that the states of a search may take: `--memory-max`, or a share of the available memory. */

@@ -54,6 +54,6 @@ function isGiven(mode: SearchMode, { options }: CheckInput): boolean {
   const [name, wanted] = searchModes[mode].flag;
   const value = options[name];
   if (wanted !== undefined) return value === wanted;
-  // Every search has one thread.
+  // `--workers 1` doesn't count as a mode, because every search has at least one thread.
   return value !== undefined && value !== false && !(mode === 'workers' && value === 1);
 }

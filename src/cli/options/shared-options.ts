@@ -167,14 +167,14 @@ export const timeSection = {
 /** All options that select a model. */
 export const modelSections = [modelSection, faultSection, timeSection] as const;
 
-/** The forms of a spec argument. */
+/** The note in the help on the forms of a spec argument. */
 export const specNote = [
   '<spec> is the name of a bundled spec (see `npx faultline list`) or a path.',
   'A TypeScript or JavaScript file must export an XState machine or a protocol.',
   'A JSON file must contain a machine. Write `file.ts#name` to choose one of',
   'several exports. Faultline does not report type errors.',
 ];
-/** The order of precedence. */
+/** The note in the help on which options override which. */
 export const precedenceNote = [
   'An option such as --participants overrides the value that --size gives.',
   'Without either option, a parameter gets the value that --mutation needs, or',
@@ -184,8 +184,8 @@ export const precedenceNote = [
   "spec's parameters, put --help after the spec.",
 ];
 
-/** The exit code of a command that can stop early. */
+/** The help's text for the exit code of an interrupted command. */
 export const interruptedExit =
   'Ctrl-C, SIGTERM or SIGHUP stopped the command, which prints its results\nso far. A second signal ends the command immediately';
-/** The exit code of a command that prints much. */
+/** The help's text for the exit code after a closed pipe. */
 export const closedPipeExit = 'the program that reads the output, such as head, closed the pipe';

@@ -88,7 +88,7 @@ function startWorker<Task>(
     (event) => {
       if (event.kind === 'message') onReply(event.message as WorkerReply);
       if (event.kind === 'memory') worker.bytes = event.bytes;
-      // What this process is allowed to do has happened here, so it isn't reported as blocked.
+      // A worker's blocked attempts only count if this process is guarded too. Otherwise this process has already done the same unhindered.
       if (event.kind === 'attempt' && setup.isGuarded) addAttempt(event.attempt);
       if (event.kind !== 'end') return;
       worker.state = 'dead';

@@ -80,7 +80,7 @@ async function loadSame(
   watchesVariables: boolean,
   hasReadNewerFile: () => boolean,
 ): Promise<FoundSpec> {
-  // What earlier tasks have read is no part of this spec.
+  // Reset the record of changed files, because what earlier tasks have read isn't part of this spec.
   hasReadNewerFile();
   const found = await findSpec(spec, {}, watchesVariables);
   if ((await specAddressOf(found)).code === code && !hasReadNewerFile()) return found;

@@ -117,7 +117,7 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   if (tasks.length + left.length === 0) throw nothingIn(given.arguments);
   const isJson = given.options.json === true;
   const lines: ProjectEntry[] = [];
-  // People get the search that they get for a single file.
+  // Without `--json`, use the same default search as for a single file.
   const search = isJson || given.written.search !== undefined ? [] : ['--option:search', 'auto'];
   const jobs = tasks.map(({ spec, omitted }) => {
     const names = sharedOptions.filter((name) => name !== omitted);
@@ -141,7 +141,7 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   return worst.find((code) => lines.some((line) => line.code === code)) ?? exitCodes.holds;
 }
 
-/** Some options of a command as words for another. */
+/** Writes some options of a command as arguments for another command. */
 export function argvFor<Values>(
   { written }: CommandInput<Values>,
   names: readonly (keyof NoInfer<Values> & string)[],

@@ -125,7 +125,7 @@ function namesDefineProtocol(code: string): boolean {
     for (const { type, start, end } of tokenizer(code, { ecmaVersion: 'latest' }))
       if (type === tokTypes.name && code.slice(start, end) === 'defineProtocol') return true;
   } catch {
-    // A decorator, for example, is no token of JavaScript.
+    // The tokenizer fails on syntax that isn't JavaScript, such as a decorator.
   }
   return false;
 }

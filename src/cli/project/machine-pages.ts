@@ -108,7 +108,7 @@ function namesById({ title, name, file }: FoundMachine): readonly string[] {
   );
 }
 
-/** For each page, the first of its names that no other page could have at the same step. File systems may ignore case. */
+/** Chooses a distinct name for each page. In each round, a page takes its next candidate unless another page wants it too. Case is ignored, as file systems may do. */
 function distinctNames(
   choices: readonly (readonly string[])[],
   taken: readonly string[],
@@ -130,7 +130,7 @@ function distinctNames(
   return names as readonly string[];
 }
 
-/** The names of the index. It takes the second if the folder has an index of the user's. */
+/** The names for the index page. The second is used if the folder already has an index of the user's. */
 const indexNames = ['index', 'machines'] as const;
 
 /** What a run of `faultline docs` writes about machines. */
@@ -151,7 +151,7 @@ export interface MachineDocs {
  * @throws FaultlineError `FL604` if a file can't be written, `FL605` if another one is in the way.
  */
 export async function documentMachines(docs: MachineDocs): Promise<readonly PlannedFile[]> {
-  // Entry points of src do not import each other, so this uses the public name.
+  // Entry points of src don't import each other, so this imports the module that docgen provides for commands.
   const docgen = await import('../../docgen/for-commands.ts');
   const { folder, pages, indexed, isKnown, writes } = docs;
   const present = onCommandFiles(() => docgen.presentPages(folder));

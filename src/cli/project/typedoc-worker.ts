@@ -49,10 +49,10 @@ async function partsOf(machine: MachineDescription, level: string): Promise<read
   return [{ picture, alt: `The statechart of ${name.slice('chart-'.length)}` }, tables];
 }
 
-// TypeDoc can be set to fail on warnings, and these are none: the charts are drawn.
+// Blocked attempts go to stderr instead of becoming warnings, on which TypeDoc can be set to fail. The charts are still drawn.
 reportAttempts((attempt) => writeOut(attemptText(attempt), process.stderr));
 const shown: ShownFile[] = [];
-/** Several files may export one machine. */
+/** Caches the pictures of each machine, because several files may export the same one. */
 const drawn = new Map<string, readonly ShownPart[]>();
 const files = await withTypes(await readFiles(paths), () => true);
 for (const { path, machines, protocols, problems } of files) {

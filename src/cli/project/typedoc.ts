@@ -52,7 +52,7 @@ export async function load(app: Application): Promise<void> {
   app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
     found.push(...chartedAt(context, reflection));
   });
-  // After TypeDoc has resolved the links in comments: the tables are no comment of the author's.
+  // Add the charts after TypeDoc has resolved the links in comments, so that it doesn't treat the tables as the author's text.
   app.converter.on(
     Converter.EVENT_RESOLVE_END,
     ({ project }) => addCharts(app, project, found.splice(0)),

@@ -60,7 +60,7 @@ export function forwardCommandFiles(): void {
   syncBuiltinESMExports();
 }
 
-/** Node's functions call each other, and only the outermost call is forwarded. */
+/** Whether a call of `node:fs` is running. Node's functions call each other, and only the outermost call is forwarded. */
 let isInCall = false;
 
 function callOrForward(original: FileFunction, [name, given]: FileCall): unknown {

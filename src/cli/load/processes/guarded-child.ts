@@ -14,5 +14,5 @@ process.on('message', (message) => {
   if (message === 'interrupt') setInterval(() => process.emit('SIGTERM'), 10).unref();
 });
 process.channel?.unref();
-// A message would be lost if an exit handler made the attempt.
+// Attempts are written synchronously, because an IPC message from an exit handler would be lost.
 reportAttempts((attempt) => writeSync(reportsFd, `${JSON.stringify(attempt)}\n`));

@@ -10,11 +10,11 @@ import type { Job, JobPool, Stop } from '../../../base/jobs.ts';
 
 /** Another process that takes one task at a time. */
 export interface PoolWorker<Task> {
-  /** Resolves to what it has sent, or to undefined if the task has failed. Never rejects. */
+  /** Runs a task. Resolves to what the worker has sent back, or to undefined if the task has failed. Never rejects. */
   run(task: Task): Promise<{ readonly sent: unknown } | undefined>;
-  /** Asks it to give up its task. */
+  /** Asks the worker to give up its task. */
   cancel(): void;
-  /** Kills it. */
+  /** Kills the worker. */
   end(): void;
   /** `starting` until it can take a task without delay, and `dead` once it can't take any. */
   readonly state: 'starting' | 'ready' | 'dead';
@@ -48,10 +48,10 @@ export interface FinishedJob {
 
 const finishedJobs = channel('faultline:job');
 
-/** Starting a worker takes half a second of CPU time, which a shorter command wouldn't win back. */
+/** How long a command runs before it starts workers. Starting one takes half a second of CPU time, which a shorter command wouldn't win back. */
 const aloneMs = 600;
 const tickMs = 50;
-/** What a worker takes before its search has any states. */
+/** The memory that a worker needs before its search has any states. */
 const workerBytesMin = 150 * 2 ** 20;
 
 /** A job that has no result yet. */
@@ -59,7 +59,7 @@ interface Entry<Task> {
   job: Job<Task, unknown, never>;
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: unknown) => void;
-  /** When it last began, and how long it has taken once it has a result. */
+  /** When the job was last started, and how long it took once it has a result. */
   startedMs?: number | undefined;
   ms?: number;
 }
@@ -77,11 +77,11 @@ export class Pool<Task> implements JobPool<Task> {
   readonly #options: PoolOptions<Task>;
   readonly #timer = setInterval(() => this.#tick(), tickMs);
   readonly #startedMs = performance.now();
-  /** The longest job first. */
+  /** The waiting jobs, the longest first. */
   #queue: Entry<Task>[] = [];
   #lanes: Lane<Task>[] = [];
   #own: Entry<Task> | undefined;
-  /** Falls when memory is short, and when workers die. */
+  /** The current limit on parallel jobs. It falls when memory is short, and when workers die. */
   #workersMax: number;
   #preparation: Task | undefined;
   #isClosed = false;
@@ -100,7 +100,7 @@ export class Pool<Task> implements JobPool<Task> {
       };
       const entry: Entry<Task> = { job, resolve: ending(resolve), reject: ending(reject) };
       this.#enqueue(entry);
-      // The caller may add longer jobs first.
+      // Dispatch later, because the caller may still add longer jobs, which should start first.
       queueMicrotask(() => this.#dispatch());
     });
   }
@@ -148,7 +148,7 @@ export class Pool<Task> implements JobPool<Task> {
       const { worker, doing } = lane;
       if (typeof doing !== 'object' || !this.#isStopped(doing)) continue;
       worker.cancel();
-      // Only a job that runs nowhere else reports its results so far.
+      // A job that can only run in a worker is left to report its results so far.
       if (doing.job.here === undefined) continue;
       doing.resolve(undefined);
       if (this.#options.signal?.aborted === true) this.#retire(lane);
@@ -213,7 +213,7 @@ export class Pool<Task> implements JobPool<Task> {
   #employ(lane: Lane<Task>): void {
     const { state } = lane.worker;
     if (state === 'dead') {
-      // The next one would probably die, too.
+      // Don't replace a dead worker, because the next one would probably die too.
       this.#workersMax -= 1;
       this.#retire(lane);
     }
@@ -231,7 +231,7 @@ export class Pool<Task> implements JobPool<Task> {
     entry.startedMs = performance.now();
     await entry.job.here!().then(entry.resolve, entry.reject);
     publish(entry, false);
-    // The caller sees this result first, and may stop the next jobs.
+    // Yield, so that the caller sees this result, and can stop the next jobs before they start.
     await setImmediate();
     this.#own = undefined;
     this.#dispatch();

@@ -5,9 +5,9 @@ import { endAtOnce, endingSignals, exitCodes, type ExitCode } from '../../exit.t
 import { addAttempt } from '../guard.ts';
 import { startModule, type ModuleEnd, type ModuleRequest } from './start-module.ts';
 
-/** What another process has said. */
+/** The output of a child process, and how it has ended. */
 export interface ProcessOutput extends ModuleEnd {
-  /** The last message that it has sent. */
+  /** The last message that the process has sent. */
   readonly message: unknown;
 }
 

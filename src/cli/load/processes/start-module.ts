@@ -19,7 +19,7 @@ import { compileCacheFolder, permissionFlags } from './permissions.ts';
 export interface ModuleRequest extends Pick<ForkOptions, 'timeout' | 'serialization'> {
   readonly module: AddressedModule;
   readonly argv: readonly string[];
-  /** Its standard input. Use it for lists: a command line of Windows has at most 32,767 characters. */
+  /** The standard input of the process. Use it for lists: a command line of Windows has at most 32,767 characters. */
   readonly input?: string | undefined;
   /** A `command` takes over the terminal, and may write the command's files. */
   readonly output: 'collected' | 'ignored' | 'command';
@@ -41,7 +41,7 @@ export interface ModuleEnd {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** Why it couldn't be started. */
+  /** Why the process couldn't be started. */
   readonly error?: Error | undefined;
 }
 
@@ -193,7 +193,7 @@ function startThroughParent(request: ModuleRequest, onEvent: Listener): RunningM
   }
   relayCount += 1;
   const relayId = relayCount;
-  // The channel to the parent doesn't keep this process alive.
+  // This timer keeps the process alive, which the channel to the parent doesn't do.
   const keepAlive = setInterval(() => undefined, 60_000);
   relayListeners.set(relayId, (event) => {
     if (event.kind === 'end') {

@@ -10,7 +10,7 @@ import { commentAbove, docCommentBefore } from './doc-comment.ts';
 export interface WrittenMachine {
   /** The line of the word `createMachine`, from 1. */
   readonly line: number;
-  /** The name of the variable, function or field that it belongs to. */
+  /** The name of the variable, function or field that holds the machine. */
   readonly name: string | undefined;
   /** Its id, if that is a constant text. */
   readonly id: string | undefined;
@@ -27,7 +27,7 @@ export interface WrittenMachine {
 
 /** A state, a transition, or a named action, guard, actor or delay, as it is written. */
 export interface WrittenPart {
-  /** The first and the last line of its value, from 1. */
+  /** The first and the last line of the part's value, from 1. */
   readonly lines: readonly [from: number, to: number];
   readonly text: string;
   /** Its doc comment. For a state, any comment above it. */
@@ -80,7 +80,7 @@ type Member = readonly [key: string, value: SyntaxNode, property: SyntaxNode];
 interface Definition {
   readonly name: string;
   readonly scope: SyntaxNode;
-  /** Undefined if the text doesn't tell. */
+  /** The value of the definition. Undefined if the source text doesn't show it. */
   readonly value: SyntaxNode | undefined;
   readonly isRest?: boolean;
 }
@@ -218,7 +218,7 @@ class SourceFile {
     };
   }
 
-  /** Whether the text doesn't tell all members of an object. */
+  /** Whether an object may have members that the source text doesn't show. */
   #isOpaque(node: SyntaxNode | undefined): boolean {
     const object = this.#resolved(node);
     if (object?.name !== 'ObjectExpression') return true;
@@ -419,7 +419,7 @@ function joinLines(expression: string): string {
     .replaceAll(/,\n(?=\})|\n/g, ' ');
 }
 
-/** Variables may refer to each other in a cycle. */
+/** The maximum number of references to follow, because variables may refer to each other in a cycle. */
 const depthMax = 50;
 
 /** A machine that is written under one of these keys is not named after it. */

@@ -42,7 +42,7 @@ async function readFile(path: string, options: ProcessOptions): Promise<FileCont
 /** Why a file or a check has no result. */
 export const interruptedText = 'interrupted before it had a result.';
 
-/** A file that takes longer is in an endless loop. */
+/** The time limit for reading a file. A file that takes longer is probably in an endless loop. */
 const readingMaxMs = 180_000;
 
 /** A machine, and the argument with which a command finds it. Undefined if it has no name in any file. */

@@ -48,9 +48,9 @@ interface Place {
 
 /** Each machine that has been made, by its configuration, with the user's lines that were running, the innermost first. */
 const made = new Map<object, { readonly machine: Machine; readonly stack: readonly Place[] }>();
-/** The configurations of those that were made while the file was loaded, and so with real arguments. */
+/** The configurations of the machines that were made while the file was loaded, and so with real arguments. */
 const madeByFiles = new Set<object>();
-/** The configurations of those that a function has returned. */
+/** The configurations of the machines that a function has returned. */
 const returned = new Set<object>();
 const sources = new Map<string, readonly WrittenMachine[]>();
 const path = process.argv[2]!;
@@ -119,7 +119,7 @@ function candidatesIn(offered: readonly OfferedMachine[], exports: Exports): rea
     line === undefined
       ? candidates.length === 0
       : candidates.every(({ machine }) => lineOf(machine) !== line);
-  // The file's own call of a function, with real arguments, says more than ours.
+  // A machine that Faultline made with generated arguments is only used if the file didn't make one at the same line.
   candidates.push(
     ...offered.filter(({ access, machine }) => access === 'made' && isMissing(lineOf(machine))),
   );
@@ -157,7 +157,7 @@ async function loaded(): Promise<{ readonly exports: Exports; readonly failure?:
 /** Whether a machine comes from a call of a function with generated arguments. */
 function isMadeUp(machine: Machine): boolean {
   if (madeByFiles.has(machine.config)) return false;
-  // Nothing records the arguments of a function that has failed after it made its machine.
+  // If a function failed after making its machine, its generated arguments weren't recorded, so that machine counts as made up too.
   return madeUpArguments(machine) !== undefined || !returned.has(machine.config);
 }
 
@@ -210,7 +210,7 @@ function notesOfOriginal(machine: Machine): AuthorNotes {
   return { comments: Object.fromEntries(comments), delays: new Map(), invoked: new Map() };
 }
 
-/** An id that a function computes from generated arguments is generated, too. */
+/** Whether a machine's id is real. An id that a function computes from generated arguments isn't. */
 function hasRealId(machine: Machine, written: WrittenMachine | undefined): boolean {
   if (machine.id === unnamed) return false;
   const isWritten = (written?.id ?? written?.config) !== undefined;

@@ -108,7 +108,7 @@ export class TypeReader {
     const isOpen =
       type === undefined ||
       (type.flags & (Any | Unknown | Never | TypeParameter)) !== 0 ||
-      // What XState assumes without a declaration.
+      // XState uses these types when the author declares none.
       (this.#text(this.#checker.getNonNullableType(type)) === '{}' && type.isUnion()) ||
       (['MachineContext', 'NonReducibleUnknown'].includes(type.aliasSymbol?.name ?? '') &&
         type.aliasSymbol?.declarations?.some(isInXState) === true);
@@ -146,7 +146,7 @@ export class TypeReader {
   #data(type: Type | undefined): DeclaredData | undefined {
     if (type === undefined) return undefined;
     if (this.#isRecord(type)) return this.#fields(type);
-    // The alias of a union says less than its members.
+    // Expand the alias of a union, because its members say more than its name.
     return this.#text(type, this.#ts.TypeFormatFlags.InTypeAlias);
   }
 

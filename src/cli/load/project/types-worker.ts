@@ -16,7 +16,7 @@ const xstatePaths = ['dist/xstate.cjs.d.ts', '.'].map((path) =>
   resolve(dirname(xstatePackage), path),
 );
 const configs = new Map<string, TypeScript.ParsedCommandLine | undefined>();
-/** The packages of a monorepo have the same libraries, which take most of the time. */
+/** Caches parsed source files. The packages of a monorepo share their libraries, whose parsing takes most of the time. */
 const parsedFiles = new Map<string, TypeScript.SourceFile | undefined>();
 
 const queries = (await json(process.stdin)) as readonly TypesQuery[];
@@ -36,7 +36,7 @@ process.send!(
   () => endAtOnce(0),
 );
 
-/** The compiler that is installed for a file, or else beside Faultline. Or else why there is none. */
+/** The TypeScript compiler that is installed for a file, or else beside Faultline. If there is none, a result that says why. */
 function findCompiler(file: string): Compiler | DeclaredTypes {
   const install = (name: string) => `run npm install --save-dev ${name}`;
   for (const from of [file, xstatePackage]) {
