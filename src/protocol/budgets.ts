@@ -47,7 +47,7 @@ export function budgetFor(budgets: Budgets | undefined, { role, name }: WorkSour
   return own?.max ?? Infinity;
 }
 
-/** For the budgets of a model, the sources whose budget a step has exceeded. Copies of a model share their `budgets`. */
+/** For the budgets of a model, the stimuli and timers whose budget a step has exceeded. Copies of a model share their `budgets`. */
 const exceeded = new WeakMap<Budgets, Set<string>>();
 
 /** Records that a search has found a step beyond the budget of a source. */
@@ -63,7 +63,7 @@ export function limitingBudgets({ budgets = {} }: Pick<Model, 'budgets'>): Budge
   return limiting.length === 0 ? undefined : budgetsFrom(limiting);
 }
 
-/** The model in which a trace is replayed, saved and shown. */
+/** A model without its budgets for work. Traces are replayed, saved and shown in such a model. */
 export const withoutBudgets = memoize((model: Model): Model => {
   const { budgets, ...unlimited } = model;
   return budgets === undefined ? model : unlimited;

@@ -36,7 +36,7 @@ export type ChartChange<Chart extends AnyStateMachine = AnyStateMachine> = Omit<
 type Provided<Chart extends AnyStateMachine> = Parameters<Chart['provide']>[0];
 type Actions<Chart extends AnyStateMachine> = NonNullable<Provided<Chart>['actions']>;
 
-/** An action such as `assign({})`, which TypeScript types before it knows the chart. */
+/** Matches an action such as `assign({})`, whose type TypeScript infers before it knows the chart. */
 interface MadeBeforehand {
   readonly _out_TActor?: unknown;
 }

@@ -48,7 +48,7 @@ export function chosenFaults(declared: Faults, chosen: FaultChoices): Faults {
   return { ...Object.fromEntries(faults), ...(total !== undefined && { total }) };
 }
 
-/** The declared settings that give way to a choice, because they would contradict it. */
+/** The changes to declared settings that a choice implies, because these settings would contradict it. */
 function impliedBy({ crash = {}, partition = {} }: FaultChoices, declared: Faults): FaultChoices {
   return {
     crash: {
@@ -73,11 +73,11 @@ export interface TimedFaults extends AllowedFaults {
   readonly time: Time;
 }
 
-/** What decides whether a fault adds any behavior. */
+/** The faults, timing and connections of a model, which decide whether a fault adds any behavior. */
 interface Setting extends TimedFaults {
   /** Whether some connections keep their order and deliver each message once, whatever the network does. */
   readonly hasConnections: boolean;
-  /** A declared drift without timed timeouts is more likely a mistake in the declaration, so it stays. */
+  /** Whether drift comes from an option. Drift that a protocol declares without timed timeouts is probably a mistake, so it is kept for validation. */
   readonly isDriftChosen: boolean;
 }
 

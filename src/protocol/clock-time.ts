@@ -93,7 +93,7 @@ export function withTimeTexts(text: string): string {
   });
 }
 
-/** The same for the labels that saved traces and links contain. These have only ever named recent milliseconds in this way. */
+/** Like {@link withTimeTexts}, for the labels in saved traces and links. It only rewrites recent times in milliseconds, because stored labels must stay the same. */
 export function withTimeLabels(text: string): string {
   if (!text.includes('13')) return text;
   return text.replace(/(?<![\w.])13\d{11}(?![\w.])/g, (digits) =>

@@ -195,7 +195,7 @@ type FaultKindEntry = FaultColumns &
       }
     | {
         readonly target: 'process';
-        /** Whether the process receives nothing until the repair. */
+        /** Whether the affected process receives nothing until the repair. */
         readonly stopsProcess: boolean;
         /** Whether the fault is a variant of a repair or of a tick, and so can end a deadlock. */
         readonly mayEndDeadlock: boolean;
@@ -208,21 +208,21 @@ interface FaultColumns {
   readonly path: `network.${keyof Network}` | `faults.${keyof Faults | 'crash.amnesia'}`;
   /** Returns the budget. Undefined means that the fault can't occur. */
   readonly budget: (declared: AllowedFaults) => Budget | undefined;
-  /** The keys that its declaration can have. */
+  /** The keys that the fault's declaration can have. */
   readonly keys: object;
   /** The kind of action by which the fault occurs. */
   readonly action: string;
-  /** Its counter in `view.faults`. */
+  /** The fault's counter in `view.faults`. */
   readonly counter: keyof FaultCounts;
   /** The action that repairs the fault, and whether the declaration allows that. */
   readonly repair?: {
     readonly action: string;
-    /** How to cause the repair, and why it may be impossible at the moment. */
+    /** The title of the repair's button in the lab, and why the repair may be impossible at the moment. */
     readonly title: string;
     readonly whyNot: string;
     readonly isAllowed: (declared: AllowedFaults) => boolean;
   };
-  /** The letter of its budget in links. Without one, links can't change the budget. */
+  /** The letter of the fault's budget in links. Without a letter, links can't change the budget. */
   readonly linkLetter?: string;
   /** The names of one occurrence and of several. */
   readonly noun: readonly [one: string, many: string];
@@ -445,7 +445,7 @@ export function withoutUnused(faults: Faults): Faults {
   );
 }
 
-/** Whether the states count the faults of a kind. Without any limit, there would be endless states. */
+/** Whether states count the faults of a kind. Faults without a limit aren't counted, because that would make the state space infinite. */
 export function isCounted(declared: AllowedFaults, kind: FaultKind): boolean {
   const budget = budgetOf(declared, kind);
   const isLimited = budget?.maxEach !== undefined || declared.faults.total !== undefined;

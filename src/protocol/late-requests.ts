@@ -1,8 +1,7 @@
 /**
- * The requests of a dead client that run after those of its next life: see ADR 39.
+ * Models the requests of a crashed client that run after the requests of its restart: see ADR 39.
  *
- * A client's queue to a ready-made server holds its old requests, `connectionClosed`, and then its new requests. A new
- * request can overtake the old ones. These then get a mark, and the server doesn't answer them.
+ * A client's queue to a ready-made server holds its old requests, `connectionClosed`, and then its new requests. A new request can overtake the old ones. These then get a mark, and the server doesn't answer them.
  */
 import { strictPolicy } from './policy.ts';
 import type { Envelope, ProcessId, Role } from './role.ts';
@@ -32,7 +31,7 @@ export function runsLate(request: object): boolean {
   return 'fromEarlierLife' in request;
 }
 
-/** A late request. */
+/** The extra field of a request that runs after its connection has closed. */
 export interface LateRequest {
   /** Tells the closed connections of one client apart; 0 by default. */
   readonly lateConnection?: number;
@@ -40,10 +39,7 @@ export interface LateRequest {
 
 /** The message `connectionClosed`, if requests of the client's earlier lives follow it. */
 export interface LateClosing {
-  /**
-   * For each `lateConnection` from now on: its number so far, or {@link openConnection} for the one that closes now. A
-   * lower number stands for a connection of which the server has seen nothing.
-   */
+  /** For each new value of `lateConnection`, the number that this connection had so far, or {@link openConnection} for the connection that closes now. A lower number stands for a connection of which the server has seen nothing. */
   readonly lateConnections?: readonly number[];
 }
 

@@ -120,7 +120,7 @@ export function historyChart(rules: HistoryRules): AnyStateMachine {
         watching: {
           always: { guard: 'isRefuted', target: 'refuted' },
           on: Object.fromEntries(
-            // A key can be a wildcard, so it needn't be the type of the event.
+            // A key can be a wildcard, so it may differ from the type of the event.
             Object.keys(heard).map((key) => [
               key,
               [

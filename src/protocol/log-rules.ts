@@ -52,7 +52,7 @@ export interface RoleLogRules<Chart extends AnyStateMachine = AnyStateMachine> {
   readonly durable?: readonly string[];
 }
 
-/** `true` allows a message. `false` refuses it, as does a sentence that says why. A message allows it, and arrives in its place. */
+/** The result of a log rule. `true` allows the message. `false` refuses it, and so does a sentence that says why. Returning another message allows the original, and that message arrives in its place. */
 export type SendVerdict = boolean | string | LoggedMessage;
 
 /** A message as a log has it. Any field can be missing or wrong. */
@@ -110,7 +110,7 @@ export function withLogRules(model: Model, logsSends: (id: ProcessId) => boolean
   const properties = Object.entries(model.properties).map(
     ([name, property]) => [name, (logs.properties?.[name] ?? property) as typeof property] as const,
   );
-  // A check may spare a role to save states, but its real processes crash. Amnesia must keep its scope.
+  // A check may exempt a role from crashes to save states, but its real processes can crash. With amnesia, the scope must stay as declared.
   const { crash } = model.faults;
   const faults =
     crash?.roles !== undefined && (crash.amnesia ?? 0) === 0

@@ -123,7 +123,7 @@ export type LookIcon = (typeof lookIcons)[number];
 export type LookBar = {
   /** What it is: `lease`. */
   readonly label: string;
-  /** By default, the hue of the process. */
+  /** The color of the bar. By default, the hue of the process. */
   readonly color?: LookColor | undefined;
   /** Bends the bar into a ring around the process. This suits a timeout. */
   readonly isRing?: boolean | undefined;
@@ -151,7 +151,7 @@ export interface LookCell {
   readonly text?: string | undefined;
   /** Small print after the text, such as the term of an entry. */
   readonly note?: string | undefined;
-  /** By default, the hue of its owner, or else of the process. */
+  /** The color of the cell. By default, the hue of its owner, or else of the process. */
   readonly color?: LookColor | undefined;
   /** Solid if true, else dashed. In a log, it means that this process knows the entry to be committed. */
   readonly isSettled?: boolean | undefined;
@@ -170,7 +170,7 @@ export interface LookValue {
   readonly by?: ProcessId | undefined;
   /** Small print at the end of the line, instead of the writer's name: `rev 3`. */
   readonly note?: string | undefined;
-  /** By default, the hue of the writer, or else neutral. */
+  /** The color of the line. By default, the hue of the writer, or else neutral. */
   readonly color?: LookColor | undefined;
   readonly icon?: LookIcon | undefined;
   /** Strikes the line out. */
@@ -181,9 +181,9 @@ export interface LookValue {
 export interface LookLink {
   readonly to: ProcessId;
   readonly label?: string | undefined;
-  /** By default, the hue of the process. */
+  /** The color of the link. By default, the hue of the process. */
   readonly color?: LookColor | undefined;
-  /** For what is pending or has expired. */
+  /** Draws the link dotted, for something that is pending or has expired. */
   readonly isDotted?: boolean | undefined;
   readonly isArrow?: boolean | undefined;
 }
@@ -192,9 +192,9 @@ export interface LookLink {
 export interface LookLoop {
   readonly around: readonly ProcessId[];
   readonly label: string;
-  /** By default, the hue of the process. */
+  /** The color of the loop. By default, the hue of the process. */
   readonly color?: LookColor | undefined;
-  /** For a group that is not yet a quorum. */
+  /** Draws the loop dotted, for a group that isn't a quorum yet. */
   readonly isDotted?: boolean | undefined;
 }
 

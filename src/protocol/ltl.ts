@@ -228,7 +228,7 @@ interface Input {
 
 interface Token {
   readonly text: string;
-  /** Counted from 1. */
+  /** The position of the token in the text, counted from 1. */
   readonly position: number;
 }
 
@@ -272,7 +272,7 @@ function parseOperand(input: Input): LtlFormula {
   return inner;
 }
 
-/** These operators are predicate names where an operand is expected. */
+/** The operators whose words are read as predicate names where an operand is expected. */
 const namesToo: ReadonlySet<string> = new Set(['stronguntil', 'weakuntil', 'equivalent']);
 
 function isName(text: string): boolean {

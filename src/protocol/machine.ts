@@ -95,7 +95,7 @@ export interface SingleMachine {
   readonly chart: AnyStateMachine;
   /** The name of its only process, which is also that of its role. */
   readonly process: string;
-  /** What the notes don't declare and the machine reads, with examples that the check has assumed. */
+  /** The payloads, input and answers that the machine reads but the notes don't declare, with the examples that the check has assumed. */
   readonly assumed: MachineNotes;
   /** How many items each part of the context may have. States with more are not explored further. */
   readonly itemsMax: (part: string) => number;
@@ -111,7 +111,7 @@ export interface SingleMachine {
   readonly unloaded?: Unloaded | undefined;
   /** Whether the time ran out before all payloads were generated. */
   readonly lacksPayloads?: boolean | undefined;
-  /** The transitions that it may have lost, if it comes from JSON. */
+  /** A text about the transitions that the machine may have lost, if it was read from JSON. */
   readonly lacks?: string | undefined;
   /** The declared types of its events, if they were read. @internal */
   readonly eventTypes?: MachineTypes['events'];
@@ -127,9 +127,9 @@ export interface SingleMachine {
  * @internal
  */
 export interface TrialNotes extends Pick<ProcessPolicy, 'snapshotReaders'> {
-  /** What it has read and what always returned the same, such as `Date.now()`. */
+  /** The names of the sources that the machine has read and that always returned the same value, such as `Date.now()`. */
   readonly fixedSources: Set<string>;
-  /** The empty browser, with what the machine has written to it. Its checks get the same one, so their traces can be replayed. */
+  /** The stub browser globals, with what the machine has written to them. Its checks get the same objects, so their traces can be replayed. */
   readonly globals: Readonly<Record<string, unknown>>;
 }
 

@@ -59,7 +59,7 @@ function rolesIfAny(protocol: Protocol, given: object): RoleRecord {
   }
 }
 
-/** The number of values of an integer to try besides its maximum, and of combinations of all parameters. */
+/** The maximum number of values to try for an integer parameter besides its maximum, and the maximum number of combinations of all parameters. */
 const valuesMax = 16;
 const combinationsMax = 128;
 
@@ -82,10 +82,7 @@ function valuesOf(parameter: Protocol['parameters'][string]): readonly Parameter
   return [...Array.from({ length: Math.min(max - min, valuesMax) }, (_, at) => min + at), max];
 }
 
-/**
- * The model with one parameter changed: a switch or choice to another value, then a count of 0 or 1 to the next. Leaves out
- * the combinations that the protocol rejects.
- */
+/** The models that differ from this one in one parameter: first another value of a switch or choice, then a count of 0 or 1 raised by one. Leaves out the combinations that the protocol rejects. */
 export function* neighborsOf(model: Model): Generator<Model, void> {
   const { protocol, mutation } = model;
   for (const parameters of nearbyParameters(model)) {

@@ -93,13 +93,13 @@ export interface Clocks {
 
 /** How precisely a model knows the times in its past. All durations are in milliseconds. @hidden */
 export interface Ages {
-  /** Ages up to this are exact. */
+  /** Ages up to this many milliseconds are exact. */
   readonly exactAgeMs: number;
-  /** Older times keep their order, and the gaps between neighbors up to this. Never more than `exactAgeMs`. */
+  /** Times older than `exactAgeMs` keep only their order, and the gaps between neighbors up to this size. Never more than `exactAgeMs`. */
   readonly exactGapMs: number;
   /** Times only move by multiples of this: the tick, or whole seconds if a chart rounds to them. */
   readonly unitMs: number;
-  /** For each field, what steps add to its old times. These sums count as stored, so that their places are exact, too. */
+  /** For each field, the durations that steps add to its old times. The sums are treated like stored times, so that their order is exact too. */
   readonly addedMs: ReadonlyMap<string, readonly number[]>;
   /** The durations with which the code is known to compare times. The tests of aging try each of them. */
   readonly thresholdsMs?: readonly number[];

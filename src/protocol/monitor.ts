@@ -73,7 +73,7 @@ export function monitor(says: string, chart: AnyStateMachine, notes: MonitorNote
  * The properties that monitors define. A chart with the tag `violation` defines one with the monitor's name,
  * and a chart with the tag `hot` defines one whose name ends in `-hot`.
  *
- * @throws FaultlineError `FL107` for a chart that has neither tag, `FL108` for what is no monitor.
+ * @throws FaultlineError `FL107` for a chart that has neither tag, `FL108` for a value that isn't a monitor.
  * @internal
  */
 export function monitorProperties(
@@ -147,9 +147,9 @@ function requireWrapped(name: string, declared: unknown): void {
 }
 
 /**
- * The monitors for some parameters.
+ * Returns the monitors for some parameters, after checking that the protocol has a property for each of their tags.
  *
- * @param properties - Those of the monitors for the default parameters, which are the only ones that the protocol has.
+ * @param properties - The properties that the monitors define with the default parameters. The protocol has no others.
  * @throws FaultlineError `FL107` for a monitor whose violations would go unreported.
  */
 export function watchedBy(

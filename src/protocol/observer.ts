@@ -57,7 +57,7 @@ export function observer<Memory extends object>(
       states: {
         [holds]: {
           on: Object.fromEntries(
-            // A key can be a wildcard, so it needn't be the type of the event.
+            // A key can be a wildcard, so it may differ from the type of the event.
             Object.keys(rules).map((key) => [
               key,
               [

@@ -1,17 +1,17 @@
 import { answerKey, type History, type Operation } from './history.ts';
 import type { CallResults, CallOutcome, ResultTable } from './result-table.ts';
 
-/** The work after which a search gives up. A try of a call counts 1, and a new result of `invoke` counts its `weight`. */
+/** The work after which the search for a linearization gives up. Trying a call counts 1, and a new result of `invoke` counts its `weight`. */
 export const workMax = 5_000_000;
 /** Once a search has given up, only a violation can change the verdict. Later searches get this much work to find one. */
 export const quickWorkMax = 20_000;
-/** The work that a new position counts, for its memory. */
+/** The work that is charged for each new position of the search, because of its memory. */
 const positionWork = 8;
 
-/** Passes up to this width take linear time, so they don't count toward the limit. */
+/** Passes of the search that keep at most this many moves take linear time, so they don't count toward the limit on work. */
 const narrowWidth = 8;
 const widthFactor = 4;
-/** A position is compared with this many others that have the same state. */
+/** The maximum number of positions with the same state that a new position is compared with. */
 const rivalsMax = 16;
 
 /** An operation in a sequential order of all operations. */
@@ -49,7 +49,7 @@ export function searchOrder<Call, Answer>(
   return new OrderSearch(history, table, mayGoOn).run();
 }
 
-/** The search knows states only by their numbers. */
+/** The results of calls in states. The search knows states only by their numbers. */
 type Table<Call, Answer> = Omit<ResultTable<unknown, Call, Answer>, 'invocationsOf'>;
 
 /** An operation, as the search needs it. */
@@ -67,34 +67,34 @@ interface Entry<Call, Answer> {
   readonly lane: number;
   /** For an unanswered operation, its bit in {@link Position.used}. */
   readonly bit: bigint;
-  /** Where the answers first mention a value of this call. Infinite if they never do. */
+  /** The first position at which the answers mention a value of this call. Infinite if they never do. */
   rank: number;
 }
 
-/** A set of answered operations that can come first, and what can follow them. */
+/** A set of answered operations that can form the beginning of a sequential order, and the operations that can follow it. */
 interface Cut<Call, Answer> {
   /** The number of these operations for each client. */
   readonly counts: readonly number[];
   readonly total: number;
   /** The answered operations that can come next. */
   readonly answered: readonly Entry<Call, Answer>[];
-  /** The unanswered operations with a rank, and those without. Equal calls are neighbors. */
+  /** The unanswered operations that can come next: those with a finite `rank`, and the others. Equal calls are adjacent. */
   readonly unanswered: readonly [Entry<Call, Answer>[], Entry<Call, Answer>[]];
   /** The lowest rank of all remaining answered operations. */
   readonly rankMin: number;
   /** The cut after each of {@link answered}, once it is needed. */
   readonly next: Cut<Call, Answer>[];
-  /** For each state, the sets of unanswered operations with which it was reached. */
+  /** For each state of the object, the sets of unanswered operations with which the search has reached it. */
   readonly reached: Map<number, Set<bigint>>;
 }
 
-/** The beginning of an order. */
+/** A node of the search: the beginning of a sequential order, and the state of the object after it. */
 interface Position<Call, Answer> {
   readonly cut: Cut<Call, Answer>;
   readonly state: number;
   /** The unanswered operations in the order, as bits. */
   readonly used: bigint;
-  /** How unlikely the order is. */
+  /** A heuristic for how unlikely the order is. Cheaper positions are tried first. */
   readonly cost: number;
   readonly last?: { readonly entry: Entry<Call, Answer>; readonly outcome: CallOutcome<Answer> };
   readonly before?: Position<Call, Answer>;
@@ -128,7 +128,7 @@ class OrderSearch<Call, Answer> {
    * passes prefer few unanswered calls, which suits registers and drops the most positions.
    */
   #isGuided = false;
-  /** In a pass, the cuts of the next level. In a dive, all cuts so far. */
+  /** The cached cuts: those of the next level in a breadth-first pass, and all so far in a depth-first dive. */
   readonly #cuts = new Map<string, Cut<Call, Answer>>();
 
   constructor(
@@ -166,7 +166,7 @@ class OrderSearch<Call, Answer> {
     });
     this.#answeredCount = this.#lanes.reduce((sum, { length }) => sum + length, 0);
     const equals = Map.groupBy(this.#unanswered.sort(byTime), ({ results }) => results);
-    // A call that is often repeated has no value of its own, like `dequeue`. No answer can show that it took effect.
+    // Frequently repeated calls, such as `dequeue`, come first. They have no value of their own, so no answer can show that one took effect.
     this.#unanswered = [...equals.values()].sort((one, other) => other.length - one.length).flat();
   }
 
@@ -253,7 +253,7 @@ class OrderSearch<Call, Answer> {
     return { cut, state: this.#table.initial, used: 0n, cost: 0 };
   }
 
-  /** Returns undefined if it has found no order, but has left out some moves. */
+  /** A search level by level that keeps at most `width` moves. Returns undefined if it has found no order, but has left out some moves. */
   #pass(width: number): OrderResult<Call, Answer> | undefined {
     let agenda: Agenda<Call, Answer> = new Map([[0, [this.#start()]]]);
     let isExhaustive = true;
@@ -308,7 +308,7 @@ class OrderSearch<Call, Answer> {
     for (let at = first; at < entries.length; at += 1) {
       const entry = entries[at]!;
       if (entry.results === previous || (from.used & entry.bit) !== 0n) continue;
-      // The first choice is free if the answers mention it next. Later choices cost more, by their logarithm.
+      // The first choice costs nothing if the answers mention it next. Later choices cost more, by the logarithm of their number.
       const guided = Number(entry.rank >= from.cut.rankMin) + 2 * (32 - Math.clz32(tried));
       add(agenda, { from, entries, at, tried, cost: from.cost + (this.#isGuided ? guided : 1) });
       return entry;
@@ -379,7 +379,7 @@ function* byCost<Item>(agenda: Map<number, Item[]>): Generator<Item> {
   }
 }
 
-/** Notes a position, unless its state was reached with a subset of its unanswered operations. */
+/** Records a position and returns true, unless its state was already reached with a subset of its unanswered operations. */
 function isNew<Call, Answer>({ cut, state, used }: Position<Call, Answer>): boolean {
   const rivals = cut.reached.getOrInsertComputed(state, () => new Set());
   let count = 0;

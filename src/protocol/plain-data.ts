@@ -28,7 +28,7 @@ export function canonical(value: unknown, where: string, accepts?: 'any' | Class
   return textOf(value, { where, path: [], inside: [], texts });
 }
 
-/** Collects the classes of objects that count as equal to all others of their class, because they show no data. */
+/** Collects the classes whose objects expose no data, and therefore all count as equal. */
 export type Classes = Pick<Set<string>, 'add'>;
 
 /**
@@ -87,7 +87,7 @@ const cachedKeysMax = 1000;
 /** The minimum length of a cached text, in characters. Shorter texts are written again. */
 const longTextMin = 64;
 
-/** What a text accepts. */
+/** The options and the cache for writing values as canonical text. */
 interface Texts {
   /** The long texts so far, by array or record. These are deeply frozen, so their texts stay valid. */
   readonly known?: WeakMap<object, string>;
@@ -95,7 +95,7 @@ interface Texts {
   readonly isOrdered?: boolean;
   /** Whether only values are allowed that JSON returns unchanged. */
   readonly isJson?: boolean;
-  /** Undefined if objects of classes are refused. */
+  /** Collects the classes of the objects in a value. Undefined if objects of classes are refused. */
   readonly classes?: Classes | undefined;
 }
 
@@ -137,7 +137,7 @@ function textOf(value: unknown, cursor: Cursor): string {
     keys === undefined || texts.isOrdered === true ? parts : sortedBy(keys, parts)
   ).join();
   const text = keys === undefined ? `[${data}]` : `{${data}}`;
-  // The whole value is rarely written again.
+  // Only the texts of inner objects are cached, because the whole value is rarely written again.
   if (inside.length > 0) keepText(texts, value, text);
   return text;
 }
@@ -221,12 +221,12 @@ function instanceText(value: object, cursor: Cursor): string {
   return `${name}(${text}${parts.join()})`;
 }
 
-/** How deep the fields of objects count. Some objects refer to half of their program. */
+/** The maximum depth to which nested objects of classes are compared. Some objects refer to half of their program. */
 const instancesMax = 6;
 
 function replacementFor(value: unknown): string | undefined {
   if (value instanceof Error) return replacements.Error;
-  // These have no properties that a spread would copy.
+  // Temporal objects and iterators need their own advice, because they have no properties that a spread would copy.
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (tag.startsWith('Temporal.'))
     return `store its text instead, String(value), and use ${tag}.from(text) where you need the object.`;
@@ -251,7 +251,7 @@ function sortedBy(keys: readonly string[], parts: readonly string[]): readonly s
   return sorted;
 }
 
-/** Up to this number of keys, counting the smaller ones is faster than `sort`. */
+/** Up to this number of keys, ranking each key by counting the smaller ones is faster than `sort`. */
 const rankedKeysMax = 4;
 
 /** The length of a plain array. Refuses holes and other keys. */

@@ -42,7 +42,7 @@ export interface ProcessPolicy {
     cause: EventObject,
     context: unknown,
   ) => EventObject | undefined;
-  /** The constants that the chart has got in stimuli. Without it, the chart gets copies, as suits generated payloads. */
+  /** Tracks the constant objects that the chart has received in stimuli. Without it, the chart gets copies, which suits generated payloads. */
   readonly lent?: LentObjects;
   /** What happens to a plain function that could send events to an actor. A check never calls plain functions. */
   readonly unseenSends: 'refused' | 'assumed';
@@ -53,7 +53,7 @@ export interface ProcessPolicy {
   readonly comparison: ComparisonEffort;
   /** The configurations of the charts that have read their own snapshot: see `ignoresEntryOrder`. */
   readonly snapshotReaders: Set<object>;
-  /** Those of the charts with a state whose form has left out the order in which its states or actors were entered. */
+  /** The configurations of the charts for which a stored state has left out the order in which its states or actors were entered. */
   readonly orderOmitters: Set<object>;
   /** The ids that were generated for actors without one, such as `x:1`. */
   readonly madeUpIds: Set<string>;

@@ -125,7 +125,7 @@ export function excused<Views extends View[]>(
   const kinds = excusingFaults(notes ?? {});
   if (kinds.length === 0) return holds;
   return (...views) => {
-    // A result that is no boolean is passed on, so that it is refused.
+    // A result that isn't a boolean is passed on, so that the caller rejects it.
     const result: unknown = holds(...views);
     if (result !== false) return result as boolean;
     const view: View & { readonly [wrongClockTest]?: () => boolean } = views.at(-1)!;

@@ -70,17 +70,17 @@ export interface ProcessDeclaration {
   readonly logRules?: RoleLogRules;
   /** Present if the process is a ready-made server. */
   readonly server?: ServerTraits;
-  /** See the field of `Role`. @internal */
+  /** Whether a restarted client keeps its session alive, as in older traces. See `Role`. @internal */
   readonly revivesSessions?: boolean;
-  /** See the field of `Role`. @internal */
+  /** The earlier rules for servers and sessions that a trace was made with. @internal */
   readonly rules?: Role['rules'];
   /** Present if the process runs ordinary code. Its chart is then empty. */
   readonly program?: Program;
-  /** What happens when the chart leaves the model. The processes of a role share it. @internal */
+  /** Decides what happens when the chart does something that a model can't represent, such as reading the clock. The processes of a role share it. @internal */
   readonly policy: ProcessPolicy;
 }
 
-/** The role as these faults need it: a server gets the rules for restarts and crashes only if they can happen. */
+/** Adapts a role to a model's faults: a ready-made server gets the rules for restarts and crashes only if these can happen. */
 export function roleUnder({ crash }: Faults, name: string, role: Role): Role {
   const { server } = role;
   if (server === undefined) return role;
@@ -154,7 +154,7 @@ export function processesOf(name: string, role: Role, mutation: Mutation<RoleRec
   });
 }
 
-/** Whether a role lists some events. Anything else is rejected later. */
+/** Whether a role's stimuli are a non-empty list of objects. Invalid stimuli are rejected later. */
 function areEvents(stimuli: unknown): boolean {
   return Array.isArray(stimuli) && stimuli.length > 0 && stimuli.every(isObject);
 }
@@ -183,11 +183,11 @@ function declaredStimuli(
     if (called.value instanceof Promise) called.value.catch(() => undefined);
     return called;
   };
-  // A function that spreads its argument into an event gets the id and the index only.
+  // The getters for the local state aren't enumerable, so a function that spreads its argument into an event gets only the id and the index.
   const { value, failure, used } = call({ get });
   if (readCount === 0 && failure !== undefined) call({ enumerable: true, get });
   if (readCount === 0) {
-    // The function may also read the state from a copy of its argument, and tolerate that the state is missing there.
+    // Also detect a function that reads the local state from a copy of its argument, and tolerates that it is missing there.
     const read = (_: unknown, key: PropertyKey) => (key === 'toJSON' ? undefined : get());
     call({ enumerable: true, value: new Proxy(get, { get: read, has: get, ownKeys: get }) });
   }
@@ -223,7 +223,7 @@ function inputsOf(role: Role, name: string, info: ProcessInfo): readonly unknown
   return value;
 }
 
-/** The error for a declaration that differs each time: a check would explore only one form of it. */
+/** The error for a declaration whose value isn't repeatable, such as a random input. A check would explore only one of its values. */
 export function unsteady(what: string, source: string): FaultlineError {
   return new FaultlineError(
     'FL206',

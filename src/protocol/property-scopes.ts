@@ -15,7 +15,7 @@ type SafetyScope =
 
 /** The scopes that need the whole graph of states. */
 type LivenessScope =
-  /** Every fair behavior satisfies it. */
+  /** Every fair behavior satisfies the property. */
   | 'behaviors'
   /** A goal can be reached from every state, so no single behavior violates it. */
   | 'goal';
@@ -41,25 +41,25 @@ const propertyScopes = {
     : SafetyScope;
 };
 
-/** All that searches, walks, logs and reports may ask about a scope. They never compare its name, so a new one can't be overlooked. */
+/** The questions that searches, walks, logs and reports may ask about a property's scope. They never compare its name, so a new scope can't be overlooked. */
 interface ScopeTraits {
-  /** It is decided on the whole graph, after all states have been found. */
+  /** Whether the property is decided on the whole graph, after all states have been found. */
   readonly isLiveness: boolean;
-  /** Its predicate `holds` must be true all along a run, so a log can be checked against it. */
+  /** Whether the predicate `holds` must be true all along a run, so that a log can be checked against it. */
   readonly isAssertion: boolean;
-  /** Its predicate takes the states before and after a step. */
+  /** Whether the property's predicate takes the states before and after a step. */
   readonly readsStep: boolean;
-  /** It depends on whether a step is possible, which obsolete messages and the bounds of a search can change. */
+  /** Whether the property depends on which steps are enabled. Obsolete messages and the bounds of a search can change that. */
   readonly readsDeadlocks: boolean;
-  /** A single state violates it, whatever path leads there. */
+  /** Whether a single state violates the property, whatever path leads there. */
   readonly isViolatedByState: boolean;
-  /** A trace shows that it holds, and not that it is violated. */
+  /** Whether a trace shows that the property holds, instead of showing a violation. */
   readonly hasWitness: boolean;
-  /** Its counterexample stands beside the steps of an abstract protocol. */
+  /** Whether a counterexample is shown beside the steps of an abstract protocol. */
   readonly hasAbstractTrace: boolean;
-  /** Its counterexample may end in a cycle. */
+  /** Whether a counterexample may end in a cycle. */
   readonly hasLasso: boolean;
-  /** Only a search from the end of a run can tell whether the run violates it. */
+  /** Whether it takes a search from the end of a run to tell if the run violates the property. */
   readonly needsGoalSearch: boolean;
 }
 

@@ -63,7 +63,7 @@ export interface Refines extends Stated {
 }
 
 interface StatedOfBehaviors extends Stated {
-  /** What is assumed about every behavior. */
+  /** The fairness assumptions about every behavior. */
   readonly fairness: readonly Fairness[];
 }
 
@@ -365,7 +365,7 @@ const tools: PropertyTools<RoleRecord, ParameterValues> = {
       when &&
       ((view: View) => {
         const premise: unknown = when(view);
-        // A premise that is no boolean is passed on, so that it is refused like such a result.
+        // A premise that isn't a boolean is passed on, so that it is rejected like a non-boolean result of `holds`.
         return premise === false || (premise === true ? holds(view) : (premise as boolean));
       });
     return { kind: 'invariant', says, holds: excused(presumed ?? holds, notes), ...notes };

@@ -87,7 +87,7 @@ type BrokenCharts<Roles extends RoleRecord> = {
   readonly [Name in keyof Roles]?: (chart: ChartOf<Roles, Name>) => AnyStateMachine;
 };
 
-/** A mutation as it is declared: with such functions, or with only what differs. */
+/** A mutation as the author declares it. Each chart is changed by a function, or by a patch with only what differs. */
 type DeclaredMutation<
   Roles extends RoleRecord,
   PropertyName extends string,
@@ -138,7 +138,7 @@ export interface ProtocolDeclaration<
 > {
   /** The name on the command line: lower-case words joined by `-`. */
   readonly id: string;
-  /** By default, the id. */
+  /** The display name of the protocol. By default, its id. */
   readonly title?: string;
   /** What it is for, in a paragraph. The lab and the pages show it. */
   readonly about?: string;
@@ -155,11 +155,11 @@ export interface ProtocolDeclaration<
    * initial state unless this returns false.
    */
   readonly initially?: (inputs: StartOf<Roles>) => boolean;
-  /** By default, an unordered network without faults. */
+  /** The network between the processes. By default, an unordered network without faults. */
   readonly network?: ByParameters<ValuesOf<Parameters>, Partial<Network>>;
-  /** By default, no faults. */
+  /** The faults that a check allows. By default, none. */
   readonly faults?: ByParameters<ValuesOf<Parameters>, Faults>;
-  /** By default, timers can fire at any moment. */
+  /** When timers fire. By default, at any moment. */
   readonly time?: ByParameters<ValuesOf<Parameters>, Time>;
   /**
    * States for which this is false are checked but not explored further. The check is then bounded.
@@ -294,7 +294,7 @@ export interface Protocol {
   ) => Partial<
     Record<'eventsMax' | 'depthMax' | 'copiesMax' | 'sampledAfterMs', number | undefined>
   >;
-  /** The properties that monitors define come last. */
+  /** The properties by name. Those that monitors define come last. */
   readonly properties: Readonly<Record<string, Property>>;
   readonly monitorsFor: (parameters: ParameterValues) => Readonly<Record<string, Monitor>>;
   /** The known violations. `allowed` defaults to the faults that the protocol declares with these parameters. */
@@ -503,22 +503,19 @@ export function defineProtocol<
   }
   const expectations = untyped.expectationsFor(defaults);
   validateDeclaration({ ...untyped, expectations });
-  // A mistake in a run should show now, and not after a long search.
+  // Validate the textbook runs now, so that a mistake doesn't show only after a long search.
   protocol.textbookRunsFor(defaults);
   // An error is cheap here: its stack is only formatted when it is read.
   declaredAt.set(untyped, new Error('Declared here'));
   return untyped;
 }
 
-/**
- * Keeps only the expectations that are `'violated'`. Without types, one can also be `'holds'` or `false`, and the code
- * that reads them only asks whether there is one.
- */
+/** Keeps only the expectations that are `'violated'`. Untyped specs may also have `'holds'` or `false`, and other code only tests whether an expectation exists. */
 function onlyViolated(expectations: object): object {
   return Object.fromEntries(Object.entries(expectations).filter(([, one]) => one === 'violated'));
 }
 
-/** A mutation whose charts are changed by functions, however it declares the changes. */
+/** Normalizes a mutation, so that each change of a chart is a function. */
 function withFunctions(mutation: { readonly charts?: object } | undefined) {
   // A test or a file without types can declare anything. A later validation reports what is wrong with it.
   if (!mutation?.charts) return mutation;
@@ -547,10 +544,7 @@ export function declarationStack(protocol: Protocol): string | undefined {
   return declaredAt.get(protocol)?.stack;
 }
 
-/**
- * A copy of a record that inherits nothing. In a plain object, the property `valueOf` would have an expectation and the
- * role `constructor` a look, although none is declared.
- */
+/** Copies a record to an object without a prototype. In a plain object, a property named `valueOf` would seem to have an expectation, and a role named `constructor` a look. */
 function ownRecord<Value extends object>(declared: Value | undefined): Value {
   return Object.assign(Object.create(null) as Value, declared);
 }

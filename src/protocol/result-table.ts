@@ -3,13 +3,13 @@ import { answerKey, type SequentialObject } from './history.ts';
 import { isSameData } from './plain-data.ts';
 import { ValueTable, type Source } from './values/value-table.ts';
 
-/** The weight of a result without its data. It takes as long as about so many tries of a known one. */
+/** The base cost of computing a new result, in lookups of a known result. */
 const resultWeight = 8;
-/** So many values in a state or an answer add 1 to the weight. */
+/** The number of values in a state or an answer that add 1 to the cost of a result. */
 const valuesPerWeight = 4;
-/** Results that weigh more are forgotten before the next search. */
+/** If the cached results weigh more than this in total, they are dropped before the next search. */
 const keptWeightMax = 2_000_000;
-/** `invoke` is called twice for the first results, and then for one use in `againEvery`. */
+/** To detect an `invoke` that isn't repeatable, it is called twice for the first `againFirst` results, and then for one use in `againEvery`. */
 const againFirst = 10_000;
 const againEvery = 16;
 
@@ -18,11 +18,11 @@ export interface CallOutcome<Answer> {
   /** The number of the next state. */
   readonly state: number;
   readonly answer: Answer;
-  /** The text of the answer. Equal answers have the same one. */
+  /** The text of the answer. Equal answers have the same text. */
   readonly text: string;
-  /** Stands for the time and memory that it takes. */
+  /** An estimate of the time and memory that this result takes. */
   readonly weight: number;
-  /** The number of the last search that has used it. */
+  /** The number of the last search that has used this result. */
   search: number;
 }
 
@@ -150,7 +150,7 @@ export class ResultTable<State, Call, Answer> {
   }
 
   #numberOf(value: unknown, values = this.#stateValues): number {
-    // This freezes it.
+    // This call freezes the value.
     values.numberOf(value, this.#source);
     return values.formOf([value], this.#source);
   }

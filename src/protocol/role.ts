@@ -79,7 +79,7 @@ type StimuliOf<Chart extends AnyStateMachine, Type> =
   | ChosenStimuli<Chart, Fixed<Type>>
   | InferredFrom<Type>;
 
-/** In a list that is made outside the call of `role`, each `type` is any string. A check refuses one that the chart lacks. */
+/** A stimulus of a chart. In a list that is made outside the call of `role`, each `type` is any string, and a check rejects a type that the chart lacks. */
 type Stimulus<Chart extends AnyStateMachine, Type> =
   | EventFromLogic<Chart>
   | BareType<EventFromLogic<Chart>>
@@ -87,7 +87,7 @@ type Stimulus<Chart extends AnyStateMachine, Type> =
 
 type WithAnyType<Event> = Event extends unknown ? Omit<Event, 'type'> & EventObject : never;
 
-/** No value has this type. Next to it, the events that `map` makes keep their literal `type`. */
+/** No value has this type. In a union, it makes the events that `map` returns keep their literal `type`. */
 type KeepsLiterals = { readonly type: ''; readonly impossible: never };
 
 /** No value has this type. The compiler looks into it to infer the types of the stimuli. */

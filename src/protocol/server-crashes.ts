@@ -33,7 +33,7 @@ export interface ConnectionTraits {
   readonly expiryEvents?: readonly string[];
 }
 
-/** A message or another event, of which these rules read only the type. */
+/** A message or another event, of which the rules for server crashes read only the type. */
 export type TypedEvent = EventObject;
 
 /** A request, with its client. */
@@ -88,7 +88,7 @@ export function requestOf(message: EventObject): EventObject | undefined {
 
 /** A message in a queue from a crashed server that can be lost now. */
 export interface LostReply {
-  /** Its index in the queue. */
+  /** The index of the message in the queue. */
   readonly at: number;
   readonly loss: CrashLoss;
   /** Whether the client's {@link restoreWatches} has to be lost first, as it has for the event of a watch. */
@@ -129,7 +129,7 @@ export function requestLosses(
   at: number,
 ): readonly CrashLoss[] {
   const isRestore = queue[at]!.type === restoreWatches;
-  // Behind `connectionClosed`, the watches would belong to the client's next life.
+  // If the queue has a `connectionClosed`, the request can't move behind it, where the watches would belong to the restarted client.
   const mayWait = at < queue.length - 1 && queue.every(({ type }) => type !== 'connectionClosed');
   return mayRestoreLate === true && isRestore && mayWait ? ['lost', 'resent'] : ['lost'];
 }

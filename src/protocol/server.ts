@@ -13,7 +13,7 @@ import { requireShape, shape, type Shape } from './shape.ts';
 
 /** What sets a ready-made server, such as etcd, apart from other roles. Its functions get events of its own types. */
 export interface ServerTraits {
-  /** A list in the context that only grows. Zones keep its last items, and the chart calls `readForgotten` for an older one. */
+  /** A list in the context that only grows. The zone search keeps only its last items, and the chart calls `readForgotten` to read an older item. */
   readonly history?: {
     readonly path: readonly [string, string];
     readonly readForgotten: () => unknown;
@@ -80,7 +80,7 @@ export interface ServerTraits {
    * out if the user's options choose a behavior that it didn't offer.
    */
   readonly earlier?: Readonly<Partial<Record<ServerVersion, Partial<Role>>>>;
-  /** Takes the steps out of the chart that came after `beforeLag`. A link counts the enabled steps, so it needs the same ones. */
+  /** Removes the transitions that were added to the chart after the version `beforeLag`. A link stores indices of enabled steps, so it needs the same steps. */
   readonly chartBeforeLag?: (chart: never) => Role['chart'];
   /** Changes the chart back to the one that all `earlier` versions build on. It keeps the user's changes. */
   readonly earlierChart?: (chart: never) => Role['chart'];

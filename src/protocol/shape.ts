@@ -201,10 +201,10 @@ export function literalText(value: unknown): string {
     const text = JSON.stringify(value);
     if (typeof value === 'string' || text.length <= literalLengthMax) return text;
   } catch {
-    // It contains itself, or a BigInt.
+    // `JSON.stringify` throws for a value that contains itself or a BigInt.
   }
   return Array.isArray(value) ? 'a list' : 'a record';
 }
 
-/** An error names the kind of a longer value. */
+/** The maximum length of a value that an error quotes. For a longer value, the error only names its kind. */
 const literalLengthMax = 200;

@@ -10,22 +10,22 @@ import { isPlain, membersOf, objectsIn } from './values/object-kinds.ts';
 import { isObject } from './records.ts';
 import { noteConstants, noteOf } from './values/notes.ts';
 
-/** The field that tells apart stimuli with equal data and different objects: 2 for the second, and so on. No chart gets it. */
+/** The field that distinguishes stimuli with equal data but different objects: 2 for the second, and so on. No chart receives it. */
 const twinKey = '#twin';
 
 /** A stimulus with its name. */
 export interface NamedStimulus {
-  /** As the role has given it. */
+  /** The event as the role has listed it, with its original objects. */
   readonly event: EventObject;
   readonly name: EventObject;
   /** The first stimulus with equal data, if that has other objects. */
   readonly twinOf?: NamedStimulus;
 }
 
-/** The stimuli of one state, and a way from their names back to them. */
+/** The stimuli of one state, with a lookup from their names, which are their data, to the original events. */
 export class NamedStimuli {
   readonly all: readonly NamedStimulus[];
-  /** By a hash of their data. Undefined if no event has an object that a copy would lose. */
+  /** The stimuli by a hash of their data. Undefined if no event has an object whose identity a copy would lose. */
   #byHash: Map<number, NamedStimulus[]> | undefined;
 
   /** @param areLive - Whether any object may be a part of the context. Otherwise only those count that have a note. */
@@ -34,7 +34,7 @@ export class NamedStimuli {
     this.all = isKept ? events.map((event) => this.#add(event)) : events.map(namedByItself);
   }
 
-  /** The event with a name. Undefined if a copy of the name is as good, or if there is none. */
+  /** The original event for a stimulus's name. Undefined if there is none, or if a copy of the name is equivalent. */
   eventOf(name: EventObject): EventObject | undefined {
     if (this.#byHash === undefined) return undefined;
     if (!(twinKey in name)) return this.#equalTo(name)[0]?.event;
@@ -67,7 +67,7 @@ export class NamedStimuli {
 
 const namedByItself = (event: EventObject): NamedStimulus => ({ event, name: event });
 
-/** Whether a value has an object of a state, or a constant. Only these have notes. */
+/** Whether a value contains an object that belongs to a state or is a constant. Only such objects have a `ValueNote`. */
 function hasKnownObject(value: unknown): boolean {
   if (!isObject(value)) return false;
   if (noteOf(value) !== undefined) return true;
@@ -143,13 +143,13 @@ export function declaredEvent(name: EventObject): EventObject | undefined {
   return originals.get(name);
 }
 
-/** The constants of stimuli that a chart has got. They aren't frozen, so a write only shows in a comparison with a copy. */
+/** Tracks the constant objects that a chart has received in stimuli. They aren't frozen, so a write is only detected by comparing them with a copy. */
 export class LentObjects {
   readonly #loans = new Map<object, Loan>();
-  /** Those since the last comparison. */
+  /** The objects that a chart has received since the last comparison. */
   readonly #recent: Loan[] = [];
 
-  /** Whether an object is such a constant. If so, notes that a chart gets it. */
+  /** Whether an object is an unfrozen constant of a stimulus. If so, records that a chart receives it. */
   lends(object: object): boolean {
     let loan = this.#loans.get(object);
     if (loan === undefined) {
@@ -161,7 +161,7 @@ export class LentObjects {
     return true;
   }
 
-  /** Whether any object has changed, of those since the last call or of all. */
+  /** Whether any tracked object has changed: among those received since the last call, or among all. */
   hasChanged(among: 'recent' | 'all'): boolean {
     let isSame = among === 'recent' || [...this.#loans.values()].every(isUnchanged);
     for (let loan; (loan = this.#recent.pop());) isSame &&= isUnchanged(loan);
@@ -172,11 +172,11 @@ export class LentObjects {
 interface Loan {
   readonly object: Readonly<Record<string, unknown>>;
   readonly copy: Readonly<Record<string, unknown>>;
-  /** Undefined for a Set, a Map or a Date. */
+  /** The keys of the object. Undefined for a Set, a Map or a Date. */
   readonly keys: readonly string[] | undefined;
 }
 
-/** This runs after each step on a listed stimulus, so it allocates nothing for a record. */
+/** Whether a tracked object still equals its copy. This runs after each step on a listed stimulus, so it allocates nothing for a record. */
 function isUnchanged({ object, copy, keys }: Loan): boolean {
   if (keys === undefined || Array.isArray(object)) return isAlike(object, copy);
   let at = 0;

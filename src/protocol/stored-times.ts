@@ -17,7 +17,7 @@ export const timeRangeMs = 400 * 86_400_000;
 /** A time in some data. */
 export interface FieldTime {
   readonly time: number;
-  /** The innermost key above it. */
+  /** The innermost key under which the time is stored. */
   readonly field: string;
 }
 

@@ -142,7 +142,7 @@ export interface Use {
 /** The first forbidden use in the current run. */
 let firstUse: Use | undefined;
 
-/** Where the current run notes the clocks that it reads. Undefined if it must not read any. */
+/** The set in which the current step records the clocks that it reads. Undefined if it must not read any. */
 let stoppedNow: Set<string> | undefined;
 
 /** Whether the current run has clocks that stand still: see {@link withoutClock}. */
@@ -205,7 +205,7 @@ function replaceGlobal(name: string, property: PropertyDescriptor): () => void {
   };
 }
 
-/** The start of 2026. */
+/** The time that a stopped clock shows: the start of 2026. */
 const start = 1_767_225_600_000;
 
 /** How many random numbers the present step has drawn. */
@@ -222,7 +222,7 @@ function nextRandom(): number {
   return draws <= equalDraws ? standing.random : Math.abs(Math.sin(draws) * 10_000) % 1;
 }
 
-/** What clocks that stand still and random numbers return. */
+/** The values that stopped clocks and `Math.random()` return. */
 let standing = { time: start, random: 0.5 };
 
 /**
@@ -243,7 +243,7 @@ export function standingAt<Value>(
   try {
     return { value: run(), used };
   } catch (error) {
-    // The error may be due to what was read.
+    // The error may be caused by a clock or random number that was read, so pass these reads on.
     for (const name of used) outer?.add(name);
     throw error;
   } finally {
@@ -402,7 +402,7 @@ let areRareClocksWrapped = false;
 /** Undoes each call of {@link refuseInSteps} by which the rare clocks were wrapped. */
 let unwrapRareClocks: (() => void)[] = [];
 
-/** The number of calls of {@link keepingGlobals} that are open, and whether the first one found the clocks unwrapped. */
+/** The number of running calls of {@link keepingGlobals}, and whether the clocks were unwrapped when the first began. */
 const keepers = { count: 0, mustUnwrap: false };
 
 /** Runs some work, and then unwraps the globals that {@link withoutClock} has wrapped for it. They are wrapped again on demand. */
@@ -446,7 +446,7 @@ function wrapRareClocks(): void {
   const formats = Intl.DateTimeFormat.prototype;
   refuseInSteps(formats, 'formatToParts', refusal(`${formatter}.formatToParts()`), isWithoutDate);
   wrapFormatGetter(formats);
-  // Steps replace nothing after `refuseTakenClocks`.
+  // After `refuseTakenClocks`, steps don't replace the timers themselves, so they are replaced here for good.
   if (taken !== undefined) replaceTimers();
   else refuseNodeSources();
   // If clocks stand still, `fetch` returns a promise that never settles.

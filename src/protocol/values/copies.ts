@@ -13,7 +13,7 @@ export function frozenCopy<Value>(value: Value, copies?: Copies): Value {
   return (flatCopy(value) ?? copyOf(value, new Map())) as Value;
 }
 
-/** The objects that stand for others in a copy. */
+/** Maps original objects to their replacements in a copy. */
 export interface Copies {
   get(original: object): object | undefined;
   set(original: object, copy: object): unknown;
@@ -67,7 +67,7 @@ export function withParts(
 ): unknown {
   const known = copies?.get(value);
   if (known !== undefined) return known;
-  // An object that contains itself is refused later.
+  // This entry ends the recursion for an object that contains itself. Such an object is rejected later.
   copies?.set(value, value);
   if (isCollection(value)) {
     const isSame = membersOf(value).every((part) => Object.is(change(part, ''), part));

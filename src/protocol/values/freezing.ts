@@ -47,7 +47,7 @@ export function freezeIfJson(value: unknown, depthMax = 32): boolean {
   return true;
 }
 
-/** `Object.freeze` doesn't keep a Map, a Set or a Date from being changed by its methods. */
+/** Freezes a Map, a Set or a Date. `Object.freeze` alone doesn't keep its methods from changing it. */
 export function freezeCollection<Value extends Collection>(value: Value): Value {
   if (Object.isFrozen(value) || leftWritable.has(value)) return value;
   for (const [name, refusal] of refusalsFor(Object.getPrototypeOf(value) as object)) {
@@ -94,7 +94,7 @@ const knownCollections = new WeakMap<object, readonly Collection[]>();
 function collectionsInFrozen(object: object): readonly Collection[] {
   let found = knownCollections.get(object);
   if (found !== undefined) return found;
-  // An object may contain itself.
+  // This entry ends the recursion for an object that contains itself.
   knownCollections.set(object, []);
   const inside = membersOf(object).flatMap(collectionsIn);
   found = isCollection(object) ? [object, ...inside] : inside;

@@ -3,7 +3,7 @@ import { deepFreeze } from './freezing.ts';
 import { isCollection, isPlain, membersOf, objectsIn } from './object-kinds.ts';
 import { isObject } from '../records.ts';
 
-/** What is known about an array, a record, a Set, a Map or a Date, so that it is looked at only once. */
+/** Cached facts about an array, a record, a Set, a Map or a Date, so that it is traversed only once. */
 export class ValueNote {
   readonly object: object;
   /** The id of the table in which `number` is valid. 0 if the object, or one inside it, can still change. */
@@ -16,7 +16,7 @@ export class ValueNote {
    * its context can recognize it later, and distinguish it from an equal object.
    */
   isConstant = false;
-  /** When a traversal last met it: see {@link visits}. */
+  /** When a traversal last visited the object, as a value of {@link visits}. */
   visit = 0;
 
   constructor(object: object) {
@@ -27,7 +27,7 @@ export class ValueNote {
 /** The parts of an object that contains no others. */
 export const noParts: readonly ValueNote[] = [];
 
-/** Counts the visits of all traversals. A note has been met in the present traversal if its visit is later than the start. */
+/** Counts the visits of all traversals. An object has been visited in the current traversal if its `visit` is greater than the count at the start. */
 export const visits = { count: 0 };
 
 /** Lets a subclass add a private field to an object that it didn't make. */
@@ -51,7 +51,7 @@ class Noted extends Given {
   }
 }
 
-/** The notes of constants, and of objects that were frozen before they got a note. */
+/** The notes that can't be stored on their objects: those of constants, and of objects that were frozen before they got a note. */
 const detached = new WeakMap<object, ValueNote>();
 
 /** The note of an object, if it has one. */
@@ -167,7 +167,7 @@ function visitValue(value: unknown, now: number): void {
   const note = noteOfValue(value);
   if (note !== undefined && note.number !== 0) visit(note, now);
   else if (isObject(value)) {
-    // An input has no number of its own, but its parts may have.
+    // A process's input has no number of its own, but objects inside it may have one.
     if (!membersOf(value).some(isObject)) {
       if (note !== undefined) note.visit = now;
     } else

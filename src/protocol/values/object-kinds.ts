@@ -21,7 +21,7 @@ export function isCollection(value: object): value is Collection {
   return isDate(value) && Object.getPrototypeOf(prototype) === Object.prototype;
 }
 
-/** Core modules can't name the class, because they must not read the clock. */
+/** Whether a value is a Date. Core modules can't name the class, because they must not read the clock. */
 export function isDate(value: object): value is Date {
   return 'getTime' in value && Object.prototype.toString.call(value) === '[object Date]';
 }
@@ -66,7 +66,7 @@ export function hasHiddenKeys(record: object, keys: readonly string[]): boolean 
   );
 }
 
-/** Unlike `Object.getOwnPropertyDescriptor`, it makes no object. */
+/** Looks up the getter of a key. Unlike `Object.getOwnPropertyDescriptor`, it allocates nothing. */
 const { __lookupGetter__: getterOf } = Object.prototype as {
   __lookupGetter__: (this: object, key: string) => unknown;
 };

@@ -23,7 +23,7 @@ export class SharedValues {
   /** Forgets all objects if there are more than a limit, and returns whether it has. Later ones differ from them for `===`. */
   trim(objectsMax: number): boolean {
     if (this.#objects.size <= objectsMax) return false;
-    // An old Map would keep new objects alive until the next full garbage collection.
+    // Replace the Map instead of clearing it. A Map in the old generation would keep new objects alive until the next full garbage collection.
     this.#objects = new Map();
     return true;
   }

@@ -6,7 +6,7 @@ const listedMax = 24;
 /** The number of objects that {@link Sharing.rebuild} keeps for the next states. */
 const recentCount = 2 ** 8;
 
-/** Makes the object with a number, given how to get the value of each part. */
+/** Makes the object that has a number in the value table, given a function that makes each of its parts. */
 type Build = (number: number, valueOf: (part: number) => unknown) => unknown;
 
 /**
@@ -31,7 +31,7 @@ export class Sharing {
   #objects: unknown[] = [];
   readonly #places: number[] = [];
   #indices: Map<unknown, number> | undefined;
-  /** The form that is being rebuilt, if it has pairs; the index of its next pair, and the place that this pair is about. */
+  /** The form that {@link rebuild} is working on, if it has shared objects or constants. `#pair` is the index of its next pair, and `#pairPlace` the place that this pair describes. */
   #form: number | undefined;
   #pair = 0;
   #pairPlace = -1;
@@ -52,7 +52,7 @@ export class Sharing {
     this.#indices = undefined;
   }
 
-  /** Meets an object that has a note, and all objects in it. */
+  /** Visits an object that has a note, and all objects in it. */
   meetNoted(note: ValueNote): void {
     const start = this.#start;
     const place = visits.count++ - start;
@@ -65,7 +65,7 @@ export class Sharing {
     for (let at = 0; at < parts.length; at += 1) this.meetNoted(parts[at]!);
   }
 
-  /** Meets an object without a note, and returns its index in {@link numbers}. If it is new, its parts must be met next. */
+  /** Visits an object without a note, and returns its index in {@link numbers}. If it is new, its parts must be visited next. */
   meetNew(object: object): number {
     const place = visits.count++ - this.#start;
     const objects = this.#objects;
@@ -84,7 +84,7 @@ export class Sharing {
     return index;
   }
 
-  /** Ends the traversal of the values in a list, and returns their form. */
+  /** Ends the traversal of a list of values, and returns their form: a number for their data and for which objects are identical. */
   formOf(list: number): number {
     if (this.#pairs.length === 0) return list;
     const tuples = this.#tuples;
@@ -103,7 +103,7 @@ export class Sharing {
     return false;
   }
 
-  /** The values of a form. States that follow each other have mostly equal parts, so they get the same objects for these. */
+  /** Makes the values that a form describes. Consecutive states have mostly equal parts, so recently built objects are reused. */
   rebuild(form: number, list: number): readonly unknown[] {
     this.#form = form === list ? undefined : form;
     this.#start = visits.count += 1;
@@ -131,7 +131,7 @@ export class Sharing {
     objects.push(undefined);
     const note = noteOf(this.#build(number, this.#valueOf) as object)!;
     note.visit = this.#start;
-    // The first object is the context, which rarely comes back.
+    // The first object isn't cached, because it is the context, which rarely recurs.
     if (place > 0 && this.#pair === pair) {
       this.#recent[slot] = note;
       this.#recentNumbers[slot] = number;
@@ -139,7 +139,7 @@ export class Sharing {
     return (objects[place] = note.object);
   };
 
-  /** Gives the next places to an object and its parts, unless one of them is in use or has to be another. */
+  /** Reuses a cached object and its parts for the next places. Returns false if one of them is already in use, or if the form needs another object there. */
   #takes(note: ValueNote): boolean {
     const objects = this.#objects;
     if (note.visit === this.#start || note.isConstant || objects.length === this.#pairPlace)

@@ -1,21 +1,21 @@
 /** What a tuple stands for. */
 export const Kind = {
   list: 0,
-  /** Its first part is its {@link Kind.keys}, and the others are its fields in that order. */
+  /** A record. Its first part is the tuple of its {@link Kind.keys}, and the others are its fields in that order. */
   record: 1,
   /** A record without a prototype. */
   bareRecord: 2,
   keys: 3,
   set: 4,
-  /** Its parts are keys and values in turn. */
+  /** A Map. Its parts are keys and values in turn. */
   map: 5,
-  /** Its part is the time. */
+  /** A Date. Its only part is the time. */
   date: 6,
-  /** What is no plain data. Its part is a text that describes it. */
+  /** A value that isn't plain data. Its only part is a text that describes it. */
   opaque: 7,
-  /** Its first part is a list. The others say which objects in that list are the same: see `ValueTable.formOf`. */
+  /** A list with its shared objects. Its first part is the list, and the others say which objects in it are identical: see `ValueTable.formOf`. */
   sharing: 8,
-  /** Its first part is a value, and its second part tells it apart from others with the same data. */
+  /** A variant of a value. Its first part is the value, and its second part distinguishes it from other values with the same data. */
   variant: 9,
   /** A constant in the data for a property. Its parts are its data, and the object itself as a simple value. */
   constant: 10,
@@ -41,11 +41,11 @@ const traitMask = 496;
 const lengthShift = 9;
 /** A tuple starts with its length, traits and kind in one cell, and its canonical number in the next. */
 const headLength = 2;
-/** Integers from minus this up to this are encoded in their numbers. */
+/** Integers of up to this magnitude aren't stored, but encoded directly in their value numbers. */
 const inlineMax = 2 ** 27;
-/** A Map takes `-0` for `0`. */
+/** The key that stands for `-0`, because a Map treats `-0` and `0` as the same key. */
 const minusZero = Symbol('-0');
-/** About what a short text and its entry in a Map take. */
+/** The estimated bytes of a short text and its entry in a Map. */
 const simpleBytes = 64;
 
 /**
@@ -121,7 +121,7 @@ export class Tuples {
   /** Takes the parts from a height on off the stack, and returns the number of their tuple. */
   close(kind: Kind, from: number): number {
     const head = ((this.height - from) << lengthShift) | kind;
-    // A tuple is usually stored right behind the part that was new in it. That place is in the processor's cache.
+    // First try the position right after the last result. A tuple is usually stored right after its newest part, and that memory is in the processor's cache.
     let number = this.#afterLast;
     if (number === this.#used || !this.#matches(number, head, from)) {
       const slots = this.#slots;
@@ -220,7 +220,7 @@ export class Tuples {
     const length = this.height - from;
     switch (kind) {
       case Kind.keys: {
-        // Indices come first, so the order of the others is free if the last two aren't indices.
+        // JavaScript lists array indices first, in a fixed order. So the order of keys can vary only if the last two aren't indices.
         const key = length > 1 && this.simpleValue(this.#stack[this.height - 2]!);
         return typeof key === 'string' && !isArrayIndex(key) ? Trait.keyOrder : 0;
       }
@@ -239,7 +239,7 @@ export class Tuples {
     }
   }
 
-  /** All tuples with the same data have the same normal form, which knows the first of them. */
+  /** Finds the canonical number of a new tuple. All tuples with the same data share a normal form, which records the first of them. */
   #findCanonical(tuple: number): void {
     const kind = this.kindOf(tuple);
     if (kind >= Kind.sharing) {

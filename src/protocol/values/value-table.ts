@@ -14,7 +14,7 @@ import { addNote, noParts, noteOf, noteOfValue, type ValueNote } from './notes.t
 import { Sharing } from './sharing.ts';
 import { Kind, Tuples } from './tuples.ts';
 
-/** Says what to accept, and how to report the rest. */
+/** Which values a {@link ValueTable} accepts, and how its errors name the others. */
 export interface Source {
   /** Describes the value at an index for an error: `the context of chart "server"`. */
   readonly where: (index: number) => string;
@@ -27,7 +27,7 @@ export interface Source {
 /** Which of `formOf`, `numberOfCopy` and `numberOf` is running. */
 type Way = 'form' | 'copy' | 'frozen';
 
-/** Deeper data may contain itself. */
+/** From this depth on, data is checked for objects that contain themselves. */
 const depthChecked = 64;
 
 const copiedKinds = new Map<unknown, Kind>([
@@ -58,12 +58,12 @@ export class ValueTable {
   readonly #opaque = new Map<number, unknown>();
   /** The notes of the objects in the values that are being numbered or built, as a stack. */
   readonly #notes: ValueNote[] = [];
-  /** The same for the items of the lists that are being built. A slice has no spare room, unlike a list that has grown. */
+  /** The items of the lists that are being built, as a stack. A slice of it has no spare capacity, unlike a list that has grown. */
   readonly #items: unknown[] = [];
   readonly #recentKeys = new Array<{ keys: readonly string[]; number: number } | undefined>(
     recentKeysCount,
   ).fill(undefined);
-  /** Counts the values that were met and can still change. */
+  /** The number of visited values that can still change. */
   #changeable = 0;
   #source: Source = { where: () => 'a value' };
   #root: unknown;
@@ -102,7 +102,7 @@ export class ValueTable {
   formOf(values: readonly unknown[], source: Source): number {
     const form = this.#formOf(values, source);
     if (!this.#hasFrozen) return form;
-    // Objects have got their notes in the middle of the traversal, so it may not have recognized them.
+    // Some objects got their notes during the traversal, so it may not have recognized their second visits.
     for (const value of values) this.numberOf(value, source);
     return this.#formOf(values, source);
   }
@@ -204,7 +204,7 @@ export class ValueTable {
     return map;
   }
 
-  /** An error may have left the stacks filled. */
+  /** Starts to number a value. It resets the stacks, which an earlier error may have left filled. */
   #begin(source: Source): void {
     this.#source = source;
     this.tuples.height = 0;
@@ -229,7 +229,7 @@ export class ValueTable {
 
   #numberOfKeys(keys: readonly string[]): number {
     const { tuples } = this;
-    // Records of a few shapes come in turn.
+    // The last key selects the cached key list, because records of a few shapes alternate.
     const last = keys[keys.length - 1] ?? ' ';
     const slot = (keys.length + 7 * last.length + (last.charCodeAt(0) | 0)) % recentKeysCount;
     const recent = this.#recentKeys[slot];
@@ -338,7 +338,7 @@ export class ValueTable {
     const isSteady = isProtected(freezeCollection(collection)) || leftWritable.has(collection);
     if (!isSteady || !isBare) this.#changeable += 1;
     const isNewDate = this.tuples.kindOf(number) === Kind.date && !this.#opaque.has(number);
-    // Core modules can't name the class, so they copy an example.
+    // Core modules can't name `Date`, so they keep a Date to clone later.
     if (isNewDate && isDate(collection)) this.#opaque.set(number, structuredClone(collection));
   }
 
@@ -356,7 +356,7 @@ export class ValueTable {
     return number;
   }
 
-  /** Writing a value as text is slower than numbering it, but finds the path to a mistake. */
+  /** Throws the error for a value that isn't plain data. Writing it as text is slower than numbering it, but finds the path to the mistake. */
   #requireData(): void {
     canonical(this.#root, this.#source.where(this.#rootIndex), this.#source.classes);
   }
@@ -382,7 +382,7 @@ function kindOf(object: object): Kind | undefined {
   return prototype === null ? Kind.bareRecord : Kind.record;
 }
 
-/** Whether a new Set or Map with the same entries is just like a collection. */
+/** Whether a new Set or Map with the same entries would be indistinguishable from a collection. */
 function isUsual(collection: Collection): boolean {
   return (
     !isDate(collection) &&
