@@ -56,7 +56,7 @@ export function chaosCounts(
   return counts;
 }
 
-/** Faults end before this share of the run is left, so that the protocol can recover. */
+/** The share of a run at its end that has no faults, so that the protocol can recover. */
 const calmShare = 0.15;
 
 /** Spreads faults evenly over a run, each at a random time within its part, and chooses whom they affect. */

@@ -12,7 +12,7 @@ export type FromChild =
 /** What the program that started a process tells it. */
 export type ToChild =
   | { readonly kind: 'frame'; readonly frame: TransportFrame }
-  /** One of the stimuli that are possible when it takes the step. */
+  /** Asks the process to take one of the stimuli that are possible at that step. `fraction` selects it. */
   | { readonly kind: 'choice'; readonly fraction: number };
 
 /**
@@ -37,7 +37,7 @@ export async function runChildProcess(
       },
     });
     process.on('message', (message: ToChild) => {
-      // `ended` reports an error.
+      // The rejection is ignored here, because `ended` reports the error.
       if (message.kind === 'choice') running.sendChoice(message.fraction).catch(() => undefined);
     });
     tell({ kind: 'ready' });

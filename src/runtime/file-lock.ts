@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** Releases a lock. */
 export type Unlock = () => Promise<void>;
 
-/** Programs that start at the same moment see each other, and all give way. They try again after different times. */
+/** The maximum number of attempts to take a lock. Programs that start at the same moment see each other and all back off, so they retry after different delays. */
 const attemptsMax = 4;
 const pauseMsMax = 40;
 
@@ -35,7 +35,7 @@ export async function lockFile(path: string): Promise<Unlock | undefined> {
   }
 }
 
-/** Each program first shows its own socket, and then looks for others. So of any two, at least one sees the other. */
+/** Locks a file with a Unix socket. Each program first creates its own socket and then looks for others, so of any two, at least one sees the other. */
 async function lockBySocket(path: string): Promise<Unlock | undefined> {
   const prefix = `.lock-${shortHash(basename(path))}-`;
   const own = prefix + randomBytes(4).toString('hex');
@@ -43,7 +43,7 @@ async function lockBySocket(path: string): Promise<Unlock | undefined> {
   let server: Server | undefined;
   const unlock = async () => {
     if (server !== undefined) await closed(server);
-    // Node removes a socket by its address, which no longer leads there.
+    // Remove the socket by its real path. Node would use the short address, which is no longer valid.
     await rm(join(dirname(path), own), { force: true });
   };
   try {
@@ -84,7 +84,7 @@ async function shortPathTo(folder: string, socket: string) {
   return { at: link, release: () => rm(link, { force: true }) };
 }
 
-/** Windows allows one server for each name of a pipe. */
+/** Locks a file with a named pipe. Windows allows only one server for each pipe name. */
 async function lockByPipe(path: string): Promise<Unlock | undefined> {
   try {
     const server = await listening(`\\\\.\\pipe\\faultline-${shortHash(path.toLowerCase())}`);

@@ -42,10 +42,10 @@ interface Sent extends TransportFrame {
 
 /** The limit of a server that doesn't set one. */
 const payloadBytesDefault = 1024 * 1024;
-/** The protocol in a frame. */
+/** The bytes that are reserved in a message for the id of the protocol. */
 const protocolBytesMax = 100;
 const askEveryMs = 1000;
-/** After so much silence, the connection to the server is replaced: the network may have forgotten it. */
+/** After this long without an answer, the connection to the server is replaced, because the network may have dropped it silently. */
 const silentMsMax = 2500;
 
 /**
@@ -60,7 +60,7 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
   let protocol: string | undefined;
   let isStopped = false;
   let refuse: (frame: TransportFrame) => void = () => undefined;
-  /** The client forgets the limit while it has no server. */
+  /** Remember the server's size limit, because the client forgets it while it is disconnected. */
   const limit = () => (payloadBytesMax = connection.info?.max_payload ?? payloadBytesMax);
   const send = (sent: Sent) => {
     const text = JSON.stringify(sent);
@@ -68,7 +68,7 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
     try {
       connection.publish(`${subject}.${sent.to}`, text);
     } catch {
-      // It is too large, or the connection is closed and the process is about to end.
+      // The frame is too large, or the connection is closed and the process is about to end.
     }
   };
   return {
@@ -89,7 +89,7 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
           // Other users of the connection have other subjects.
           const about = (error as { readonly subject?: string } | undefined)?.subject;
           if (error === undefined || about?.startsWith(`${subject}.`) === false) continue;
-          // The subscription itself gets the refusal of its subject.
+          // A refused subscription to this process's subject is reported by the subscription itself.
           if (about !== `${subject}.${process}` || !/subscription/i.test(error.message))
             user?.report(refusal('FL707', error));
         }
@@ -150,10 +150,10 @@ async function requireAnswer(connection: NatsConnection): Promise<void> {
   if (connection.flush === undefined || connection.reconnect === undefined) return;
   let timer: NodeJS.Timeout | undefined;
   const silence = new Promise<boolean>((resolve) => {
-    // A busy program reads the answer before it checks.
+    // `setImmediate` lets a busy program read a waiting answer before it declares a timeout.
     timer = setTimeout(() => setImmediate(resolve, false), silentMsMax);
   });
-  // While the client connects, asking fails.
+  // A failed flush counts as an answer, because it only means that the client is already reconnecting.
   const answer = connection.flush().then(
     () => true,
     () => true,

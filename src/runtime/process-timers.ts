@@ -3,20 +3,20 @@ import type { Deadlines } from './stored-step.ts';
 
 /** The longest delay that `setTimeout` keeps. After a longer one, it fires at once. */
 export const timeoutMsMax = 2 ** 31 - 1;
-/** A timer that has run for so long keeps its time if the process restarts. */
+/** A timer that has run for this long has its deadline stored, so that it survives a restart. */
 const longMs = 1000;
 
 /** A timer of a chart. */
 interface RunningTimer {
-  /** Under which its deadline is stored. The timers of two actors can have the same id. */
+  /** The key under which the timer's deadline is stored. The id isn't enough, because the timers of two actors can share it. */
   readonly key: string;
-  /** When it is over, in milliseconds since the program started, and since 1970. */
+  /** When the timer expires, in milliseconds since the program started, and since 1970. */
   readonly overAt: number;
   readonly deadline: number;
   timeout: NodeJS.Timeout | undefined;
-  /** Whether its deadline is to be stored. */
+  /** Whether the timer's deadline is to be stored. */
   isLong: boolean;
-  /** Whether it is over, and its step hasn't been taken. */
+  /** Whether the timer has expired, and its step hasn't been taken yet. */
   isOver: boolean;
 }
 
@@ -37,7 +37,7 @@ export class ProcessTimers {
     this.#onLong = onLong;
   }
 
-  /** Lets the timers that start until {@link endRecovery} end as those before a crash would have. */
+  /** Gives the timers that start before {@link endRecovery} the deadlines that they had before the crash. */
   recover(deadlines: Deadlines): void {
     if (this.#onLong !== undefined) this.#before = deadlines;
     this.#areDeadlinesNew = Object.keys(deadlines).length > 0;
@@ -91,12 +91,12 @@ export class ProcessTimers {
     if (timer?.isLong === true) this.#areDeadlinesNew = true;
   }
 
-  /** Whether a timer is over. A step may have stopped it since, or started it again. */
+  /** Whether a timer is still expired. A step may have stopped or restarted it since it fired. */
   isOver(name: string): boolean {
     return this.#timers.get(name)?.isOver === true;
   }
 
-  /** Lets a timer that is over be over again later. */
+  /** Makes an expired timer fire again after a delay. */
   postpone(name: string, delayMs: number): void {
     const timer = this.#timers.get(name);
     if (timer?.isOver !== true) return;
@@ -112,7 +112,7 @@ export class ProcessTimers {
     return Object.fromEntries(long.map(({ key, deadline }) => [key, deadline]));
   }
 
-  /** Waits until the timer is over, in parts that `setTimeout` keeps. */
+  /** Waits until a timer expires, in parts that are short enough for `setTimeout`. */
   #wait(name: string, timer: RunningTimer, partMs = timeoutMsMax): void {
     const leftMs = timer.overAt - performance.now();
     const end = () => {

@@ -19,11 +19,11 @@ export interface DeliveryChange {
   /** The number of the first unacknowledged message, by receiver. */
   readonly first: Readonly<Record<ProcessId, number>>;
   readonly received: Readonly<Record<ProcessId, LastReceived>>;
-  /** The same for other outboxes of these senders: those of their earlier lives. */
+  /** The last messages received from these senders' earlier outboxes, which they used before they lost their storage. */
   readonly receivedEarlier?: Readonly<Record<ProcessId, readonly LastReceived[]>>;
 }
 
-/** How much may wait for one receiver. */
+/** The limit on unacknowledged messages for one receiver. */
 export interface WaitingLimit {
   /** The maximum number of messages. */
   readonly messages: number;
@@ -33,25 +33,22 @@ export interface WaitingLimit {
 
 /** The messages to one receiver that it has not acknowledged. */
 interface Unacknowledged {
-  /** The number of the first one; the others follow. */
+  /** The number of the first message. The others follow consecutively. */
   first: number;
   readonly messages: Message[];
   /** The size of each message as JSON. */
   readonly sizes: number[];
   /** The sum of the sizes. */
   bytes: number;
-  /** How many of them, counted from the end, are not stored yet. */
+  /** How many messages at the end of the queue aren't stored yet. */
   newCount: number;
-  /** The stored number of the first one, while a postponed message isn't stored. */
+  /** The number of the first message as the storage has it, while a postponed message isn't stored yet. */
   storedFirst: number | undefined;
 }
 
-/** The most that is resent to one receiver at once. */
+/** The limit on the messages and bytes that are resent to one receiver at once. */
 const window = { messages: 1000, bytes: 1024 * 1024 };
-/**
- * The number of outboxes that are remembered for each sender. One without storage starts another one each time it
- * starts, and a frame of an earlier life can still arrive.
- */
+/** The number of outboxes that are remembered for each sender. A sender without storage gets a new outbox at each start, and frames from its earlier outboxes can still arrive. */
 const outboxesMax = 1000;
 
 /**
@@ -77,7 +74,7 @@ export class ReliableDelivery {
     this.#limit = limit;
   }
 
-  /** Repeats a stored change. */
+  /** Applies a stored change during recovery. */
   restore({ outbox, sent, first, received, receivedEarlier = {} }: DeliveryChange): void {
     this.#outbox = outbox;
     for (const [to, { number, messages }] of Object.entries(sent)) {
@@ -109,7 +106,7 @@ export class ReliableDelivery {
     };
   }
 
-  /** Everything up to now is stored, so new messages can be sent. */
+  /** Records that all changes so far are stored, so that the new messages can be sent. */
   markStored(): void {
     for (const queue of this.#sent.values()) {
       queue.newCount = 0;
@@ -118,7 +115,7 @@ export class ReliableDelivery {
     this.#newlyReceived = new Map();
   }
 
-  /** Everything, as one change. */
+  /** The complete state of the delivery, as one change. */
   get whole(): DeliveryChange {
     return {
       outbox: this.#outbox,
@@ -133,7 +130,7 @@ export class ReliableDelivery {
     };
   }
 
-  /** The receivers for which as much waits as may. They get no further messages. */
+  /** The receivers whose queues of unacknowledged messages have reached the limit. They get no further messages. */
   get fullReceivers(): readonly ProcessId[] {
     const full: ProcessId[] = [];
     for (const [to, { messages, bytes }] of this.#sent) {
@@ -202,7 +199,7 @@ export class ReliableDelivery {
     const { outbox, number, first = 1 } = delivery;
     this.#toAcknowledge.set(outbox, from);
     const last = this.#received.get(from)?.find((one) => one.outbox === outbox);
-    // Those before `first` were acknowledged, perhaps by an earlier life of this process that had no storage.
+    // Messages before `first` were already acknowledged, perhaps before this process restarted without storage.
     if (number !== Math.max((last?.number ?? 0) + 1, first)) return false;
     this.#remember(from, { outbox, number });
     this.#newlyReceived.set(outbox, from);

@@ -48,7 +48,7 @@ export interface RunOptions extends Pick<ModelChoices, 'size' | 'parameters' | '
   readonly delayOf?: (timer: string, delayMs: number) => number;
   /** The clock of a process in a timed protocol, if `delayOf` changes the pace of its timers. Default: `Date.now`. @internal */
   readonly now?: () => number;
-  /** Whether a message has the fields that the chart reads. Others are dropped. Default: all have. */
+  /** Whether a message has the fields that the chart reads. Invalid messages are dropped. By default, all are valid. */
   readonly isValid?: (message: EventData) => boolean;
   /** The maximum number of messages that wait to be handled. Further ones are dropped, and resent later. */
   readonly waitingMax?: number;
@@ -87,13 +87,13 @@ const defaultUndeliveredMax = { messages: 100_000, bytes: 64 * 1024 * 1024 };
 const nonceBytes = 12;
 const resendFirstMs = 50;
 const resendMaxMs = 1000;
-/** How much longer a frame can be when it is sent again, with greater numbers. */
+/** The bytes by which a frame can grow when it is resent with larger numbers. */
 const resentBytesMax = 32;
-/** A process that was silent for so long counts as down. */
+/** A process that has been silent for this long counts as down. */
 const silentMsMax = 10_000;
-/** How long a timer waits if it would send something to a process for which too much waits. */
+/** How long a timer is postponed if its step would send to a receiver whose queue is full. */
 const postponeMs = 1000;
-/** The same problem is reported once in this time. */
+/** The minimum time between two reports of the same problem. */
 const reportEveryMs = 60_000;
 
 /**
@@ -168,7 +168,7 @@ class Running implements RunningProcess {
   #now: number | undefined;
   #isStopped = false;
   #stopping: Promise<void> | undefined;
-  /** Whether the chart has started. What arrives before is lost. */
+  /** Whether the chart has started. Messages that arrive earlier are lost. */
   #isReady = false;
   /** When something last arrived from each process. */
   readonly #heardMs = new Map<ProcessId, number>();
@@ -198,7 +198,7 @@ class Running implements RunningProcess {
     this.#isReliable = loss === undefined && delivery !== 'keeps';
     const undeliveredMax = { ...defaultUndeliveredMax, ...options.undeliveredMax };
     this.#delivery = new ReliableDelivery(randomUUID(), undeliveredMax);
-    // Other protocols rely on full delays, also after a restart.
+    // Deadlines only survive a restart if timers may fire at any moment. Other protocols rely on full delays.
     const keepsTime = options.storage !== undefined && model.time.timeouts === 'nondeterministic';
     this.#timers = new ProcessTimers(
       (name) => void this.#enqueue(() => this.#fire(name)).catch(() => undefined),
@@ -219,7 +219,7 @@ class Running implements RunningProcess {
 
   async start(): Promise<void> {
     const { transport } = this.#options;
-    // First, so that a process that is started twice fails here, and leaves the storage alone.
+    // The transport starts first, so that a process that is started twice fails here, before it touches the storage.
     await transport.start(
       this.id,
       (frame) => {
@@ -457,7 +457,7 @@ class Running implements RunningProcess {
     }
   }
 
-  /** A message that no transport can carry would be resent forever. Its step is not stored, so nothing is lost. */
+  /** Rejects a message that is too large for the transport, which would be resent forever. Its step isn't stored, so nothing is lost. */
   #requireSize({ to, message, delivery }: TransportFrame): void {
     const { frameBytesMax } = this.#options.transport;
     if (frameBytesMax === undefined) return;
@@ -474,7 +474,7 @@ class Running implements RunningProcess {
   #store(happened: readonly LoggedEvent[]): Promise<number | undefined> {
     return this.#log.store({
       durable: durablePart(this.#chart.state.context as Context, this.#declaration.durable),
-      // Without a log of the run, none of its events can be missing in it.
+      // Events are stored only to complete the log of the run after a crash, so they aren't needed without a log.
       events: this.#options.onEvent === undefined ? [] : happened,
       delivery: this.#isReliable ? this.#delivery : undefined,
       deadlines: this.#timers.takeDeadlines(),
@@ -500,7 +500,7 @@ class Running implements RunningProcess {
     this.#steps.push({
       take: () => {
         if (this.#isReliable) {
-          // Its sender keeps it, and sends it again. If the full receiver is up, there will soon be room.
+          // Refuse a message whose step would send to a receiver with a full queue. Its sender resends it, and a live receiver soon has room.
           const full = this.#fullReceiverOn(event);
           if (full !== undefined && !this.#isUp(full)) return undefined;
           if (!this.#delivery.receive(frame)) return undefined;
@@ -517,7 +517,7 @@ class Running implements RunningProcess {
     return performance.now() - (this.#heardMs.get(process) ?? -Infinity) < silentMsMax;
   }
 
-  /** A receiver to which the chart would send something for this event, although too much waits for it. */
+  /** A receiver with a full queue to which the chart would send something on this event, if there is one. */
   #fullReceiverOn(event: EventData): ProcessId | undefined {
     const full = this.#delivery.fullReceivers;
     if (full.length === 0) return undefined;
@@ -533,7 +533,7 @@ class Running implements RunningProcess {
     return isHeard && (this.#options.isValid?.(event) ?? true);
   }
 
-  /** Lets other messages pass one that the transport can't carry. */
+  /** Moves a message that the transport can't carry behind the others, so that it doesn't block them. */
   #postpone(frame: TransportFrame): void {
     const take = () => {
       this.#delivery.postpone(frame);

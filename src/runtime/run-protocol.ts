@@ -33,7 +33,7 @@ export interface ProtocolRunOptions {
 const messageDelayMsMax = 5;
 const slowDelayMs = 300;
 const startMsMax = 60_000;
-/** Ctrl-C ends every process of a console. Windows reports that as an exit code, not as a signal. */
+/** The exit code of a process that Ctrl-C has ended on Windows, which reports no signal for it. */
 const windowsCtrlCCode = 0xc000013a;
 /** How many messages wait for a process that is stopped. Further ones are lost, as in a real network. */
 const waitingMax = 500;
@@ -157,12 +157,12 @@ class ProtocolRun {
         else if (message.kind === 'frame') this.#deliver(message.frame);
         else fail(`failed: ${message.message}`);
       });
-      // Everything that it has sent before has arrived now.
+      // By the time of `disconnect`, all earlier messages of the child have arrived.
       child.on('disconnect', () => {
         if (!this.#isOver) this.#options.onEvent({ kind: 'crashed', process: id });
       });
       child.on('exit', (code) => {
-        // A fault can kill it before it has started.
+        // A fault can kill the child before it has started.
         if (code === null || code === windowsCtrlCCode) settle();
         else if (!this.#isOver && this.#children.get(id) === child)
           fail(`ended with code ${code}.`);
@@ -234,7 +234,7 @@ class ProtocolRun {
     this.#slow.delete(event);
     for (const id of event.processes) {
       if (event.kind === 'pause') this.#children.get(id)?.kill('SIGCONT');
-      // Another crash may have started it already.
+      // The end of another crash may have restarted the process already.
       if (event.kind === 'crash' && !this.#children.has(id)) {
         this.#startProcess(id).catch((error: unknown) => {
           this.#fail(error as Error);
@@ -244,10 +244,7 @@ class ProtocolRun {
   }
 }
 
-/**
- * Starts a program that reads lists of processes, one on each line, and kills those of the last one when this program
- * has ended, even if it was killed: a stopped or busy process doesn't notice that.
- */
+/** Starts a shell that kills the child processes once this program has ended, even if it was killed. A stopped or busy child wouldn't notice that. The shell reads lists of process ids, one on each line, and uses the last list. */
 function startGuard(): ChildProcess {
   const script = "trap '' INT TERM HUP; while read -r line; do pids=$line; done; kill -9 $pids";
   const guard = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'] });

@@ -14,20 +14,20 @@ import {
 
 type Context = Readonly<Record<string, unknown>>;
 
-/** What steps have led to. */
+/** The results of a batch of steps, as they are to be stored. */
 export interface StepResult {
-  /** What to report at the next start, if the log of the run misses it. */
+  /** The events to report at the next start, if a crash keeps them out of the run's log. */
   readonly events: readonly LoggedEvent[];
   readonly durable: Context;
-  /** Undefined if messages may be lost. */
+  /** The state of reliable delivery. Undefined if the protocol's network may lose messages. */
   readonly delivery: ReliableDelivery | undefined;
   /** When each long timer is over. Undefined if that hasn't changed. */
   readonly deadlines: Deadlines | undefined;
 }
 
-/** The number of records after which a storage without `large` is replaced by one record, if it isn't earlier. */
+/** The maximum number of records before a storage without `large` is compacted into one record. */
 const recordsMax = 10_000;
-/** A log is replaced by one without history when it has this many bytes more than twice its data. */
+/** A log is compacted when its size exceeds twice its data by this many bytes. */
 const historyBytesMax = 16 * 1024 * 1024;
 
 /** Writes what the steps of a process change, and replaces the storage before its history becomes long. */
@@ -36,7 +36,7 @@ export class StepLog {
   readonly #storage: Storage;
   /** The durable data in the storage. */
   #stored: Context | undefined;
-  /** Whether this life of the process has written something. */
+  /** Whether the process has written a record since it last started. */
   #hasBegun = false;
   #deadlines: Deadlines = {};
   /** The number of records in the storage. */
@@ -87,7 +87,7 @@ export class StepLog {
       if (value !== undefined) this.#requireStorable(field, value, durable);
     });
     const sent = delivery?.change;
-    // The first record shows the next start that it isn't the first one.
+    // Always write a first record, so that the next start knows that it is a restart.
     const isFirst = !this.#hasBegun;
     if (!isFirst && changed === undefined && !sent && !deadlines) return undefined;
     this.#hasBegun = true;
@@ -130,7 +130,7 @@ export class StepLog {
     return this.#storage.close();
   }
 
-  /** A log of an earlier version names no protocol, and its process only in its events. It becomes this one's otherwise. */
+  /** Rejects a log that belongs to another process or protocol. A log of an earlier version has no `owner`, so only the process in its events is compared. */
   #requireOwn({ owner, events: [event] }: StoredStep): void {
     const own = this.#owner;
     const { protocol = own.protocol, process = event?.process ?? own.process } = { ...owner };
@@ -163,7 +163,7 @@ export class StepLog {
     this.#bytesMax = 2 * (large?.bytes() ?? this.#writtenBytes) + historyBytesMax;
   }
 
-  /** Checks a new part of the durable data. If it is refused, the whole data shows where it is. */
+  /** Checks that a new part of the durable data can be stored. If not, it checks the whole data, so that the error has the full path. */
   #requireStorable(field: string, value: unknown, durable: Context): void {
     const where = `the durable context of ${this.#owner.process}`;
     try {

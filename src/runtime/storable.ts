@@ -9,7 +9,7 @@ export function requireStorable(value: unknown, where: string): void {
   else requireJson(value, where);
 }
 
-/** Deeper values may contain themselves. */
+/** The maximum depth for the fast check of plain JSON. Deeper values may contain themselves. */
 const depthMax = 32;
 
 /** Whether a value is certainly one that JSON returns unchanged. */

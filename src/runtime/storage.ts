@@ -57,7 +57,7 @@ const header = Buffer.from('faultline log 2\n');
 const olderHeader = Buffer.from('faultline log 1\n');
 const readBytes = 1024 * 1024;
 const newline = 10;
-/** Node makes no string of more bytes. */
+/** The maximum length of a line in the log, because Node can't make a longer string. */
 const lineBytesMax = 512 * 1024 * 1024;
 
 /**
@@ -76,7 +76,7 @@ export function fileStorage(path: string): Storage {
 class FileStorage implements Storage {
   readonly large: LargeStorage;
   readonly #path: string;
-  /** The file without symbolic links, while it is locked. */
+  /** The real path of the file and the function that unlocks it, while the file is locked. */
   #locked: Promise<{ readonly target: string; readonly unlock: Unlock }> | undefined;
   #file: FileHandle | undefined;
   #bytes = 0;
@@ -100,7 +100,7 @@ class FileStorage implements Storage {
     await this.#writing(async () => {
       this.#file ??= await open(await this.#target(), 'a');
       const line = lineOf(record);
-      // Writing only copies into the system's cache, which takes less time than handing it to another thread.
+      // The write is synchronous, because copying into the system's cache is faster than handing the data to another thread.
       writeFileSync(this.#file.fd, line);
       await syncData(this.#file.fd);
       this.#bytes += line.length;
@@ -204,7 +204,7 @@ class FileStorage implements Storage {
     return end;
   }
 
-  /** Removes a line that was cut off, and marks a file of an older version as one of this. */
+  /** Removes a truncated last line, and updates the header of a file from an older version. */
   async #removeAfter(length: number): Promise<void> {
     await this.#writing(async () => {
       const file = await open(await this.#target(), 'r+');
@@ -272,7 +272,7 @@ const startAnew =
 
 /** Where the JSON of a line starts, after the checksum and a space. */
 const textStart = 9;
-/** A flipped bit makes at most one zero, and JSON has none. */
+/** The number of consecutive zero bytes that indicate an unwritten sector. A flipped bit makes at most one zero, and JSON has none. */
 const holeBytesMin = 2;
 
 function isIntact(line: Buffer): boolean {
@@ -280,15 +280,12 @@ function isIntact(line: Buffer): boolean {
   return line.at(-1) === newline && line.toString('latin1', 0, 8) === checksum(text);
 }
 
-/**
- * Whether a line was never written in full, so that its step was never confirmed. Such a line has no end. Neither has one
- * whose end is damaged, but that one holds a whole record and more.
- */
+/** Whether a line was never written in full, so that its step was never confirmed. Such a line has no line break. A line with a damaged line break has none either, but it starts with a complete record. */
 function isTorn(line: Buffer): boolean {
   if (line.at(-1) === newline) return false;
   const expected = Number.parseInt(line.toString('latin1', 0, 8), 16);
   for (let start = textStart, sum = 0; start < line.length - 1;) {
-    // The records of a process are objects. Any other one is recognized if no torn line follows it.
+    // Try each `}` as the end of a record, because the records of a process are objects. Any other record is only recognized if no torn line follows it.
     const end = Math.min(line.indexOf('}', start) + 1 || Infinity, line.length - 1);
     sum = crc32(line.subarray(start, end), sum);
     if (sum === expected) return false;
@@ -299,10 +296,7 @@ function isTorn(line: Buffer): boolean {
 
 const syncData = promisify(fdatasync);
 
-/**
- * The one name of a file, without symbolic links. A missing file is created empty: only for a file that exists can the
- * system tell that `A.log` is `a.log`.
- */
+/** The canonical path of a file, without symbolic links. A missing file is created empty, because the system can only tell that `A.log` is `a.log` if the file exists. */
 async function canonicalPath(path: string): Promise<string> {
   if (!existsSync(path)) await appendFile(path, '');
   return realpath(path);
@@ -316,7 +310,7 @@ async function syncFolder(path: string): Promise<void> {
   await folder.close();
 }
 
-/** The lines of a file from a position on, each with its end. The last one may have none. Undefined for one that no string can hold. */
+/** The lines of a file from a position on, each with its line break. The last line may have none. Yields undefined for a line that is too long for a string. */
 async function* linesOf(file: FileHandle, from: number): AsyncGenerator<Buffer | undefined> {
   let parts: Buffer[] = [];
   for (let position = from; ;) {

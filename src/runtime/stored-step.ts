@@ -8,7 +8,7 @@ type Context = Readonly<Record<string, unknown>>;
 export interface StoredStep {
   /** Counts the records of this process from 1. */
   readonly record: number;
-  /** Whose log it is. The first record of each start has it, except in logs of earlier versions. */
+  /** The process and protocol that the log belongs to. The first record of each start has it, except in logs of earlier versions. */
   readonly owner?: Owner;
   /** What happened in these steps. A log may miss them, if a crash follows immediately. */
   readonly events: readonly LoggedEvent[];
@@ -121,7 +121,7 @@ export class Recovery {
   record = 0;
   /** The number of records read. */
   count = 0;
-  /** The arrays that may be changed in place. Others belong to a record. */
+  /** The arrays that the recovery has made itself, and so may change in place. Other arrays belong to a record. */
   readonly #own = new WeakSet<object>();
 
   take({ record, events, durable, changed = {}, deadlines }: StoredStep): void {

@@ -21,11 +21,11 @@ export interface Hello {
 
 /** What a listening process answers, as a line of JSON. */
 export type ListenerReply =
-  /** It takes frames up to this size. */
+  /** The listener accepts frames up to this size. */
   | { readonly frameBytesMax: number }
-  /** It takes none, for this reason. */
+  /** The listener accepts no frames, for this reason. */
   | { readonly refused: Refusal }
-  /** How many bytes have arrived. It says so regularly, also if there are no new ones. */
+  /** The number of bytes that the listener has received. It reports this regularly, even without new bytes. */
   | { readonly bytes: number };
 
 /** A reason why two processes can't talk to each other. */
@@ -42,17 +42,17 @@ export const refusals: Readonly<Record<Refusal, readonly [why: string, fix: stri
   ],
 };
 
-/** How often a listening process says that it is there. */
+/** The interval at which a listening process sends a keep-alive. */
 export const aliveEveryMs = 500;
-/** After so much silence, or so long without progress, a connection is replaced: the network may have forgotten it. */
+/** After this long without an answer or without progress, a connection is replaced, because the network may have dropped it silently. */
 const silentMsMax = 2500;
 const reconnectAfterMs = 200;
 const reconnectAfterRefusalMs = 2000;
-/** A process that is out of reach for so long is reported. */
+/** A process that is unreachable for this long is reported. */
 const unreachableMs = 10_000;
-/** Frames that wait for a connection. Further ones are dropped, as the network may do. */
+/** The maximum number of frames that wait for a connection. Further frames are dropped, as the network may do. */
 const waitingMax = 1000;
-/** What the system doesn't take yet, because the receiver is slow. Further frames are dropped. */
+/** The maximum number of bytes to buffer for a slow receiver. Further frames are dropped. */
 const unsentBytesMax = 4 * 1024 * 1024;
 
 /** What an {@link Outgoing} connection needs from its transport. */
@@ -143,7 +143,7 @@ export class Outgoing {
       clearTimeout(this.#silence);
       this.#seal = undefined;
       this.#socket = undefined;
-      // The next frame opens another one.
+      // Without waiting frames, don't reconnect now. The next frame opens a new connection.
       if (this.#isClosed || this.#waiting.length === 0) return;
       this.#failingSinceMs ??= performance.now();
       if (performance.now() - this.#failingSinceMs > unreachableMs) {
@@ -153,7 +153,7 @@ export class Outgoing {
     });
   }
 
-  /** Introduces itself, and takes the answers of the other process. */
+  /** Sends the hello on a new connection, and reads the answers of the listening process. */
   #read(socket: Socket, refused: (refusal: Refusal) => void): void {
     let seal: Seal | undefined;
     linesOf(socket).on('line', (line) => {
@@ -183,7 +183,7 @@ export class Outgoing {
   #expectNews(socket: Socket): void {
     clearTimeout(this.#silence);
     const silence = setTimeout(() => {
-      // A busy program reads what has arrived before it checks.
+      // `setImmediate` lets a busy program read what has arrived before it declares a timeout.
       setImmediate(() => {
         if (this.#silence === silence) socket.destroy();
       });
@@ -236,7 +236,7 @@ export class Seal {
   }
 }
 
-/** The lines that a socket receives. They repeat its errors, and would end the program if nothing heard them. */
+/** The lines that a socket receives. The interface re-emits the socket's errors, which would end the program without a listener. */
 export function linesOf(socket: Socket): Interface {
   return createInterface({ input: socket, crlfDelay: Infinity }).on('error', () => undefined);
 }

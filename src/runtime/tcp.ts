@@ -45,7 +45,7 @@ export function tcpTransport(options: TcpOptions): Transport {
 }
 
 const megabyte = 1024 * 1024;
-/** The code before each frame. */
+/** The bytes that are reserved for the authentication code before each frame. */
 const codeBytesMax = 100;
 
 class TcpTransport implements Transport {
@@ -225,7 +225,7 @@ class TcpTransport implements Transport {
       const from = hello === undefined ? `${socket.remoteAddress}` : `"${hello.from.slice(0, 50)}"`;
       this.#report(`refuses messages from ${from}`, ...refusals[refusal]);
     } else if (hello !== undefined) {
-      // What the old connection still carries would come after what the new one does.
+      // Close the old connection, because its remaining frames would arrive after those of the new one.
       this.#incoming.get(hello.from)?.destroy();
       this.#incoming.set(hello.from, socket);
     }
@@ -260,7 +260,7 @@ class TcpTransport implements Transport {
   }
 }
 
-/** Who has connected. Undefined if the text doesn't say so, as that of another program. */
+/** Parses the hello with which a connection begins. Undefined if the text isn't one, as when another program has connected. */
 function helloIn(text: string): Hello | undefined {
   try {
     const hello = JSON.parse(text) as Partial<Hello> | null;

@@ -69,7 +69,7 @@ export interface MemoryNetwork {
 
 /** Makes a network within one program. Each frame is copied, as a real network does. */
 export function memoryNetwork(): MemoryNetwork {
-  /** If a process is started twice, the later one receives until it stops. */
+  /** The receive functions of each process. If a process is started twice, the later start receives until it stops. */
   const receivers = new Map<ProcessId, readonly ((frame: TransportFrame) => void)[]>();
   const network: MemoryNetwork = {
     passes: () => true,
