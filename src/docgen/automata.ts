@@ -14,7 +14,7 @@ import { fileName, type Study } from './study.ts';
 export const automataLegend =
   'A process rests in these states. An arrow says what it receives, and after the slash what it sends:';
 
-/** The search for the automata can't be interrupted, so it must be short. */
+/** The limit on states for the search that finds the automata. That search can't be interrupted, so it must be short. */
 const statesMax = 200_000;
 
 /**
@@ -56,7 +56,7 @@ export function chosenSteps(
   );
 }
 
-/** The size with the most kinds of steps. It has no options and its search has ended, if there is such a size. */
+/** The explored steps of the size with the most kinds of steps. It prefers sizes without options whose search has finished. */
 function richestSteps(protocol: Protocol, { steps }: Study): ExploredSteps | undefined {
   const isCore = ({ model }: ExploredSteps) => optionsIn(protocol, model.parameters).length === 0;
   return steps.toSorted(

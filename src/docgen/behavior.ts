@@ -75,7 +75,7 @@ const pureCalls = /^(?:propertiesFor(?:\(\)\.\w+)?|\[\]\.join)$/;
 
 interface Bundle {
   readonly tree: ParsedFunction;
-  /** The top-level statements, without the imports below. */
+  /** The top-level statements, except the imports from Faultline and XState. */
   readonly statements: readonly SyntaxNode[];
   /** The exported name of each import from Faultline and XState, by its local name. */
   readonly imports: ReadonlyMap<string, string>;
@@ -149,7 +149,7 @@ function findProse(bundle: Bundle, doubtful: ReadonlySet<Doubtful>): FoundProse 
     const layout = calls.find(([pattern]) => pattern.test(origin))?.[1];
     if (layout === undefined) continue;
     visitArguments(node.arguments, layout);
-    // Notes are optional, so the first citation of a property adds an argument.
+    // Notes are optional, so adding a first citation to a property adds an argument, which must not count as behavior.
     const last = node.arguments.at(-1);
     const isEmpty =
       last?.type === 'ObjectExpression' && last.properties.every((one) => prose.has(one));
@@ -176,7 +176,7 @@ function originOf(bundle: Bundle, node: SyntaxNode, seen: readonly SyntaxNode[] 
   const { id, source, keys } = binding;
   if (bundle.reassigned.has(id)) return '?';
   if (typeof source === 'object') return [follow(source), ...keys].join('.');
-  // As in `defineProtocol({ properties: ({ invariant }) => … })`.
+  // The variable may be destructured from a callback's parameter, as in `defineProtocol({ properties: ({ invariant }) => … })`.
   const [, field, , call] = tree.ancestorsOf(id).slice(2 * keys.length);
   const isTool =
     call?.type === 'CallExpression' &&
@@ -246,7 +246,7 @@ function* findDoubtful(
   }
 }
 
-/** Numbers the variables, because the bundler renames `log` to `log2` as soon as a look declares another `log`. */
+/** Prints the needed nodes as text. It numbers the variables, because the bundler renames `log` to `log2` as soon as a look declares another `log`. */
 function printTree(
   { tree, imports, declarations }: Bundle,
   needed: ReadonlySet<SyntaxNode>,

@@ -21,11 +21,11 @@ export interface KnownChecks {
   readonly file?: string;
   /** The checks, by name. */
   readonly checks: Readonly<Record<string, CheckJson>>;
-  /** The explored steps of the sizes, by the same names. */
+  /** The explored steps of the sizes, by the names of their checks. */
   readonly steps: Readonly<Record<string, CountedSteps>>;
   /** The searches for mutations in sizes. Older versions lack them. */
   readonly trials?: Readonly<Record<string, TrialOutcome>>;
-  /** The page that was last generated from them. */
+  /** The record of the page that was last generated from these checks. */
   readonly pages?: WrittenPages | undefined;
 }
 
@@ -75,7 +75,7 @@ export function requireSameFile(
 export interface WrittenPages {
   /** See `pagesKey`. */
   readonly key: string;
-  /** The number of checks they are based on. */
+  /** The number of checks that the files are based on. */
   readonly checks: number;
   readonly files: WrittenFiles;
 }
@@ -128,7 +128,7 @@ export function unchangedFiles(
  */
 export async function contentKey(path: string, versions: readonly string[]): Promise<string> {
   const { outputFiles } = await build({
-    // As an entry point, a path with a star would stand for several files.
+    // The file is passed as stdin, because esbuild would read a star in an entry point's path as a glob.
     stdin: {
       contents: decodeText(readFileSync(path)),
       sourcefile: path,
@@ -139,7 +139,7 @@ export async function contentKey(path: string, versions: readonly string[]): Pro
     write: false,
     format: 'esm',
     platform: 'node',
-    // Of a package the files that Node runs, not those that it has for bundlers.
+    // Use the files of a package that Node runs, not those that it has for bundlers.
     conditions: [],
     // Their versions identify Faultline and XState. A user's package may change without a new version.
     external: ['#faultline', '#faultline/internal', 'xstate'],
@@ -168,7 +168,7 @@ function loaderOf(path: string): Loader {
   return loaders.get(extname(path).toLowerCase()) ?? 'jsx';
 }
 
-/** The bundled specs stay in, because they can be edited in a clone. */
+/** Leaves Faultline's own code out of the hash. The bundled specs stay in, because they can be edited in a clone. */
 const leaveOutChecker: Plugin = {
   name: 'leave out the checker',
   setup: (building) => {
@@ -179,7 +179,7 @@ const leaveOutChecker: Plugin = {
   },
 };
 
-/** A spec runs without missing packages, such as optional dependencies. */
+/** Leaves missing packages out of the hash, because a spec can run without them, as with optional dependencies. */
 const leaveOutMissing: Plugin = {
   name: 'leave out what is missing',
   setup: (building) => {

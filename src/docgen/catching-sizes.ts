@@ -4,10 +4,7 @@ import { mostOf } from '../protocol/premises.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 
-/**
- * For each mutation that was tried, a size in which it is caught while the correct protocol keeps the same property. `null`
- * if no such size was found.
- */
+/** For each mutation that was tried, a size in which the mutation violates its property while the correct protocol satisfies it. `null` if no such size was found. */
 export type CatchingSizes = Readonly<Record<string, string | null>>;
 
 /**

@@ -11,7 +11,7 @@ export interface Condition {
   readonly isMetBy: (model: Model) => boolean;
 }
 
-/** What a clause is judged by. A model has it, and it is much cheaper to make than a model. */
+/** The parameters and faults on which a clause of a condition is evaluated. A model has them too, but is much more expensive to make. */
 interface Setting extends AllowedFaults {
   readonly parameters: ParameterValues;
 }
@@ -19,7 +19,7 @@ interface Setting extends AllowedFaults {
 /** A part of a condition: that a fault doesn't occur, or that an option is on or off. */
 interface Clause {
   readonly text: string;
-  /** Whether the text is what must not be the case. */
+  /** Whether the text states what must not be the case. */
   readonly isException: boolean;
   readonly isMetBy: (setting: Setting) => boolean;
 }
@@ -75,7 +75,7 @@ function conditionText(clauses: readonly Clause[]): string {
   return `As long as ${inWords(required)}${exceptions}`;
 }
 
-/** The settings in which the spec expects a violation. Whether one makes a model with the property is found out on demand. */
+/** The settings in which the spec expects a violation. Whether a setting makes a valid model with the property is only computed on demand. */
 function failingSettings(name: string, models: readonly Model[]) {
   const { protocol } = models[0]!;
   const changes = Object.entries(protocol.parameters).flatMap(([key, parameter]) => {
@@ -118,7 +118,7 @@ function settingFor(protocol: Protocol, parameters: ParameterValues): Setting {
   };
 }
 
-/** Undefined if the protocol refuses the parameters. */
+/** The result of a function. Undefined if the protocol rejects the parameters. */
 function unlessRefused<Result>(make: () => Result): Result | undefined {
   try {
     return make();
@@ -128,7 +128,7 @@ function unlessRefused<Result>(make: () => Result): Result | undefined {
   }
 }
 
-/** The absence of each fault, given who can have it. Clauses that ask for more come first, so that they are dropped first. */
+/** The clause that rules out each fault, given the processes that can have it. Stronger clauses come first, so that they are dropped first. */
 const absences = {
   crash: (who) => `no ${who} crashes`,
   partition: () => 'the network is not partitioned',

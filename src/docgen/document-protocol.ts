@@ -68,7 +68,7 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'
 
 /** The result of documenting a protocol. */
 export interface DocumentResult {
-  /** Empty after an interruption, which saves only the completed checks. */
+  /** The planned or written files. Empty after an interruption, which saves only the completed checks. */
   readonly files: readonly PlannedFile[];
   /** The number of checks that were run, and of those that were cached. */
   readonly checked: number;
@@ -95,7 +95,7 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   if (before !== undefined) requireSameFile(folder, { id: protocol.id, file }, before);
   const same = before?.key === key ? before : undefined;
   const readProse = () => (protocol.machine === undefined ? proseIn(readme, folder) : undefined);
-  // The README may show a picture that an earlier protocol is about to write.
+  // Wait for earlier protocols, because the README may show a picture that one of them is about to write.
   const prose = await Promise.resolve()
     .then(readProse)
     .catch(() => Promise.resolve(options.turn).then(readProse));
@@ -125,13 +125,13 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   const drawing = startJob(options.pool, { name: 'pages', task, here, length: Infinity });
   await options.turn;
   const made = [...found.checks.keys()].filter((name) => !known.checks.has(name)).length;
-  // Another machine or run may have more memory.
+  // Checks that ran out of memory aren't cached, because another machine or run may have more.
   const checks = [...found.checks].filter(([, { ending }]) => ending !== 'bytesMax');
   const trials = [...found.trials].filter(([, trial]) => trial !== 'out of memory');
   const kept = {
     key,
     file: pathFrom(folder, file),
-    // The next page may need checks that this one doesn't use.
+    // Keep the earlier checks too, because a later page may need those that this one doesn't use.
     checks: Object.fromEntries([...known.checks, ...checks]),
     steps: Object.fromEntries([...known.steps, ...found.steps]),
     trials: Object.fromEntries([...known.trials, ...trials]),

@@ -56,7 +56,7 @@ export interface Figures {
   story(property: CheckJsonProperty): string;
   /** The address of the trace in the lab: `#raft/tiny?t=…`. Undefined if it has none. */
   link(property: CheckJsonProperty): Part;
-  /** The path of a counterexample through the charts. Only the first one on a page has it. */
+  /** The path of a counterexample through the charts. Only the first counterexample on a page gets one. */
   way(check: CheckJson, property: CheckJsonProperty): Part;
   /** The messages between roles. */
   flow(): Part;
@@ -192,14 +192,14 @@ function tracesOf(protocol: Protocol): (file: TraceFile) => Trace {
   };
 }
 
-/** A chart on a page: its picture, and those of what it only names. */
+/** A chart on a page: its picture, and the pictures of its collapsed states and child machines. */
 export interface ChartFigure {
   /** The picture and those of its closed states, as Markdown. */
   readonly shown: string;
   readonly others: readonly ChartFigurePart[];
 }
 
-/** The picture of what another one only names. */
+/** The picture of a collapsed state or a child machine, which another picture only names. */
 export interface ChartFigurePart {
   /** The address of its section within the page. */
   readonly anchor: string;
@@ -237,15 +237,15 @@ async function chartFigures(
 }
 
 interface Drawing {
-  /** The name of the first picture, with which those of the others begin. */
+  /** The name of the first picture. The names of the other pictures begin with it. */
   readonly file: string;
-  /** The names of all pictures on the page, to which this adds the others. */
+  /** The names of all pictures on the page. The new pictures are added to this set. */
   readonly taken: Set<string>;
   readonly engine: LayoutEngine;
   readonly overlay?: ChartOverlay | undefined;
 }
 
-/** Draws a chart and what its picture only names, with links between the files. */
+/** Draws a chart, its collapsed states and its child machines, with links between the files. */
 async function drawnPages(
   name: string,
   chart: Role['chart'],
@@ -330,7 +330,7 @@ export interface StateGraphFigure {
   readonly svg: string;
 }
 
-/** Wider pictures are unreadable on a page. */
+/** The maximum width of a state graph's picture. Wider pictures are unreadable on a page. */
 const widthMax = 1200;
 
 /**

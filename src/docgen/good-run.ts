@@ -42,20 +42,20 @@ export function findGoodRun(
   const witness = findWitness(protocol, study, replay);
   const [first] = study.steps;
   if (witness !== undefined || first === undefined) return witness;
-  // The limit of the page applies here, too.
+  // The page's limit on states applies to this search too.
   const statesMax = Math.min(first.distinctStates, searchedMax);
   try {
     const found = searchGoodRun(first.model, statesMax);
     return found && found.trace.steps.length <= shownStepsMax ? found : undefined;
   } catch (error) {
-    // The check may have ended before the step that throws. Its page is still true.
+    // The check may have ended before the step that throws. The page is still correct without a good run.
     if (error instanceof FaultlineError) return undefined;
     throw error;
   }
 }
 
 const searchedMax = 5_000;
-/** The pictures of a longer run would bury the rest of the page. */
+/** The maximum number of steps in a run without faults. The pictures of a longer run would bury the rest of the page. */
 const shownStepsMax = 100;
 
 /** The witness of the first `reachable` property that has one with steps, but without faults and harm. */
@@ -78,7 +78,7 @@ function findWitness(
   return undefined;
 }
 
-/** The caption doesn't say that the run goes well: a goal may be that an abort is possible. */
+/** A run to the goal of a property. Its caption doesn't say that the run goes well, because a goal may be that an abort is possible. */
 function toGoal(trace: Trace, property: TraceProperty): GoodRun {
   return { trace, property, caption: `A run without faults. At its end, ${property.says}` };
 }
@@ -87,7 +87,7 @@ function isHarmful(violated: readonly string[], { tradeOffs = [] }: Protocol): b
   return violated.some((name) => !tradeOffs.includes(name));
 }
 
-/** Tries without timeouts first: where a protocol can do without them, they mean that something went wrong. */
+/** Searches for a run without faults to a proper end. It first tries without timeouts, which usually mean that something went wrong. */
 function searchGoodRun(model: Model, statesMax: number): GoodRun | undefined {
   const stepper = new ModelStepper(model);
   const [name, goal] =
@@ -153,11 +153,11 @@ function chooseEnd(stepper: ModelStepper, ends: readonly Visited[], isComplete: 
 /** A state, with a shortest path to it. */
 interface Visited {
   readonly slots: Int32Array;
-  /** Set once the state turns out to be new. */
+  /** The results of the properties in this state. Set once the state turns out to be new. */
   judged?: readonly Judgement[];
   readonly before?: Visited;
   readonly action?: Action;
-  /** Whether only a fault can change it. */
+  /** Whether only a fault can change this state. */
   isLast?: boolean;
 }
 

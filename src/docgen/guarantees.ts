@@ -21,9 +21,9 @@ export type PropertyStanding = Guarantee | NoGuarantee;
 interface Stated {
   readonly name: string;
   readonly says: string;
-  /** `As long as no client is paused`. Empty if there is no condition. */
+  /** The condition under which the property holds, such as `As long as no client is paused`. Empty if there is none. */
   readonly condition: string;
-  /** The doubts that qualify it, as Markdown. */
+  /** The doubts that qualify the verdict, as Markdown. */
   readonly doubts: readonly string[];
 }
 
@@ -34,9 +34,9 @@ export interface Guarantee extends Stated, Checked {
   /** Whether a mutation shows that the model is large enough. If not, the property has no mutation. */
   readonly hasMutation: boolean;
   readonly isCore: boolean;
-  /** The parameters of options that its model sets, if no size of the core has verified this property of the core. */
+  /** If only sizes with options have verified this property of the core: the parameters of these options. */
   readonly options: readonly string[];
-  /** All models in which it holds, also those that may be too small for a bug, the strongest first. */
+  /** All models in which the property holds, the strongest first. Some may be too small to show a bug. */
   readonly holdsIn: readonly Model[];
 }
 
@@ -88,7 +88,7 @@ export function standingsOf(protocol: Protocol, study: Study): readonly Property
 interface Evidence {
   readonly protocol: Protocol;
   readonly core: Core;
-  /** One for each size, checked or not. */
+  /** The model of each size, checked or not. */
   readonly models: readonly Model[];
   readonly sizes: readonly KnownSize[];
   readonly caughtIn: CatchingSizes;
@@ -138,7 +138,7 @@ function standingOf(name: string, evidence: Evidence): PropertyStanding {
     const kind = held.length > 0 ? 'untested' : relevant.length > 0 ? 'undecided' : 'unchecked';
     return { kind, ...stated, doubts: doubtTexts(sizes, isAbout), model };
   }
-  // A smaller model or a variant in which the property could not have failed says nothing against the best one.
+  // If the property couldn't have failed in a smaller model or a variant, that doesn't weaken its check in the best model.
   const smaller = checked.filter((one) => compareModels(one, best, evidence) < 0);
   const doubted = sizes.map((size) =>
     smaller.some(({ result }) => result === size)
@@ -162,10 +162,7 @@ function standingOf(name: string, evidence: Evidence): PropertyStanding {
   };
 }
 
-/**
- * The models in which a bug could violate a property. The property's mutations tell. Without any, a model is only known to be too
- * small if a larger one has several processes of a role where it has one.
- */
+/** The models in which a bug could violate a property, as its mutations show. Without mutations, a model only counts as too small if it has one process of a role where a larger model has several. */
 function testingModels(name: string, condition: Condition, evidence: Evidence): readonly Model[] {
   const { protocol, caughtIn, confirmed } = evidence;
   const models = evidence.models.filter(
@@ -222,7 +219,7 @@ function conditionOn(name: string, { protocol, models }: Evidence): Condition | 
     return { text: `As long as ${group.asLongAs}`, isMetBy };
   }
   const derived = derivedCondition(name, models);
-  // An author who declares the guarantees has left this one out for a reason.
+  // If the author lists the guarantees and omits this property, that is deliberate.
   const isLeftOut = tradeOffs.includes(name) || (promises !== undefined && group === undefined);
   return isLeftOut && derived?.text !== '' ? undefined : derived;
 }

@@ -22,7 +22,7 @@ interface IntroductionParts {
   readonly failures?: readonly ShownFailure[] | undefined;
 }
 
-/** The number of mutations that a reader can take in. */
+/** The maximum number of mutations that the introduction lists. */
 const bugsMax = 8;
 
 const questions = {
@@ -131,7 +131,7 @@ function bugsSection(protocol: Protocol, { study, report }: IntroductionParts): 
     const watch = `[${steps}](${report}#${name.toLowerCase()})`;
     return [{ property: declared.violates, row: [sentence(declared.says), sentence(says), watch] }];
   });
-  // A change can't break what the protocol doesn't guarantee. The report lists such mutations, with their parameters.
+  // A mutation can't break a property that the protocol doesn't guarantee, so such mutations are only listed in the report.
   const disclaimed = standingsOf(protocol, study).flatMap(({ kind, name }) =>
     kind === 'broken' ? name : [],
   );

@@ -154,7 +154,7 @@ function transitionsTable(machine: MachineDescription, codeAt: CodeAt): Part {
   return table(['from', 'on', 'to', 'actions', 'description'], rows);
 }
 
-/** XState asks the innermost states first. */
+/** The source states of a transition, as text for a table. XState tries the transitions of the innermost states first. */
 function sourceText({ kind, source, trigger }: OutlineArrow, { outline }: MachineDescription) {
   if (source !== '') return code(source);
   const isTakenFirst = (other: OutlineArrow) =>
@@ -184,7 +184,7 @@ function triggerText({ kind, trigger }: OutlineArrow): string {
   }
 }
 
-/** XState tries the transitions for one event in order, so each depends on those before. */
+/** The condition of a transition, as text. XState tries the transitions for one event in order, so each condition depends on the guards before it. */
 function conditionText({ name }: OutlineArrow, { code: parts }: MachineDescription, guard: string) {
   const [, start = '', index = '0'] = /^(.*)\[(\d+)\]$/s.exec(name) ?? [];
   const before = Array.from({ length: Number(index) }, (_, at) => parts[`guard ${start}[${at}]`]);
@@ -306,7 +306,7 @@ function actorsTable({ actors, notes }: MachineDescription, pageOf: MachineLinks
   return table(['actor', 'kind', 'how it starts', 'description'], rows);
 }
 
-/** Only those that the author explains: the names of the others are in the tables above. */
+/** The table of the actions, guards and other implementations that have a comment. The names of the others are in the tables above. */
 function implementationsTable({ notes }: MachineDescription): Part {
   const rows = Object.entries(notes.comments).flatMap(([part, comment]) => {
     const [, kind, name] = /^(action|guard|delay) (.*)$/s.exec(part) ?? [];

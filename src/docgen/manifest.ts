@@ -11,7 +11,7 @@ export const filesManifest = '.faultline-files';
 interface ManifestJson {
   readonly format: string;
   readonly version: number;
-  /** The hashes by path. A file has two while it is being replaced. */
+  /** The hashes of the generated files, by path. A file has two hashes while it is being replaced. */
   readonly files?: Readonly<Record<string, readonly string[]>>;
   readonly protocols?: Readonly<
     Record<string, { readonly pages?: { files?: WrittenFiles } | undefined }>

@@ -216,7 +216,7 @@ function limitOf(
   { ending, distinctStates, searches }: CheckJson,
   usual: number,
 ): readonly string[] {
-  // Pictures show what the plain search had found before others took over.
+  // Pictures show only the states that the plain search found before other searches took over.
   if (searches !== undefined)
     return usual === pageStatesMax ? [] : [`--states-max ${pageStatesMax}`];
   const isCut = ending !== 'complete' && ending !== 'stopped';

@@ -104,7 +104,7 @@ function plan(
   requireFolders([...files.keys()].map((path) => join(folder, dirname(path))));
   const planned: PlannedFile[] = [];
   const obstacles: string[] = [];
-  // A manifest comes with a clone of the project, and must not reach other files.
+  // Ignore paths that leave the folder. A manifest comes with a clone of the project, and must not cause other files to be removed.
   const inside = Object.keys(before).filter((path) => !path.split(/[\\/]/).includes('..'));
   for (const path of new Set([...files.keys(), ...inside])) {
     const text = files.get(path)?.replaceAll('\r\n', '\n');

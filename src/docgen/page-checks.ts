@@ -21,7 +21,7 @@ import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { CheckResult, Search } from '../check/result.ts';
 import type { CountedSteps, Question, StudyOptions, TrialOutcome } from './study.ts';
 
-/** A whole check, or only its first states. */
+/** A task for a worker: a whole check, or a sample of only its first states. */
 export interface CheckTask {
   readonly kind: 'check' | 'sample';
   readonly question: Question;
@@ -30,7 +30,7 @@ export interface CheckTask {
 /** The result of a {@link CheckTask}. */
 export interface CheckAnswer {
   readonly check: PageCheck;
-  /** Undefined for a mutation. */
+  /** The explored steps. Undefined for the check of a mutation. */
   readonly steps: CountedSteps | undefined;
   /** How a sample compares with the record of its size. */
   readonly sample?: {
@@ -43,7 +43,7 @@ export interface CheckAnswer {
 /** The number of states in the sample of a recorded size. */
 export const sampleStatesMax = 2_000;
 
-/** Undefined after an interruption. */
+/** Runs a check or takes a sample. Undefined after an interruption. */
 export async function answerTo(
   protocol: Protocol,
   { kind, question }: CheckTask,
@@ -85,7 +85,7 @@ export async function runTrial(
   const { mutation = '', size } = question.choices;
   const model = mutatedSize(protocol, mutation, size);
   if (model === undefined) return 'not caught';
-  // A bug can add states, even infinitely many, and each size may have to be tried.
+  // Limit the trial, because a bug can add infinitely many states, and each size may have to be tried.
   const statesMax = Math.min(options.mutationStatesMax, 4 * options.statesMax);
   try {
     const { plain, further } = await checkForPage(model, statesMax, question, options);
@@ -140,9 +140,9 @@ function sampleInTicks(
   }
 }
 
-/** Enough for the fields of most messages. */
+/** The number of states in the sample of a timed model. That is enough to see the fields of most messages. */
 const tickSampleStatesMax = 4_000;
-/** A mutation is checked only against the property that should catch it. */
+/** Runs a complete check of a size or a mutation. A mutation is checked only against the property that should catch it. */
 function checkWhole(protocol: Protocol, question: Question, options: StudyOptions) {
   const { choices } = question;
   const declared = protocol.mutations[choices.mutation ?? ''];
@@ -218,7 +218,7 @@ function isRecorded(
   return verdicts !== undefined && !contradicts(check, verdicts);
 }
 
-/** The better result as plain data. Its duration differs between runs, and no page shows it. */
+/** The better of two results as plain data, without its duration, which differs between runs and isn't shown. */
 function jsonOfBoth(plain: CheckResult, further: CheckResult | undefined, spec: string): PageCheck {
   const explained = explainCheck(further ?? plain, { traces: 'files', coverage: 'all' });
   const json = withQualified(formatCheck(explained, { spec, seconds: 0 }), explained);

@@ -306,7 +306,7 @@ function messagesSection(study: Study, figures: Figures): Part {
   );
 }
 
-/** A chart without states has no state name. */
+/** Lists the names of states, as text. A chart without states has no state name. */
 function statesText(states: readonly string[]): string {
   return states.map((state) => (state === '' ? 'any state' : code(state))).join(', ');
 }
@@ -353,7 +353,7 @@ function mutationsSection({ mutations }: Protocol, study: Study, figures: Figure
     return joined(
       `### ${code(check.mutation ?? '')}`,
       [sentence(declared?.says ?? ''), ...(caught ? [] : [notCaught(check, study)])].join(' '),
-      // A protocol may have dozens, and the introduction shows the most interesting one.
+      // The counterexamples are folded, because a protocol may have dozens, and the introduction shows the most interesting one.
       property === undefined || !caught
         ? undefined
         : folded(

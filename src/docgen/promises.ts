@@ -99,7 +99,7 @@ const modelsAnchor = '#what-was-checked';
 function scopeOf({ name, model, result }: Guarantee): string {
   const { verdict, scope } = result.properties.find((one) => one.name === name)!;
   if (verdict !== 'holds in bounds') return '';
-  // A record doesn't keep the scope.
+  // A recorded result doesn't store the scope of its verdict.
   const hasTicks = scope === undefined && model.time.timeouts === 'timed';
   const bounds =
     model.protocol.limitsFor?.(model.parameters)?.bounds ??
@@ -212,7 +212,7 @@ function uncapitalized(text: string): string {
   return text.charAt(0).toLowerCase() + text.slice(1);
 }
 
-/** What a reader must know to take the guarantees for no more than they are. */
+/** The caveats that a reader needs, so as not to overrate the guarantees. */
 function remarks(guarantees: readonly Guarantee[]): Part {
   const sentences = [
     guarantees.length > 0 &&

@@ -41,7 +41,7 @@ export type FigureSearch = Pick<
   'signal' | 'pause' | 'bytesMax' | 'isShortOfMemory'
 >;
 
-/** The limits of a page are for its tables. An introduction needs its counterexample, whatever they are. */
+/** The limit on states for the counterexamples of an introduction. The page's own limits only apply to its tables. */
 const figureStatesMax = 5_000_000;
 
 const marks = /^<!-- figure: (.+) -->$/gm;
@@ -56,7 +56,7 @@ export interface ShownFailure {
 /** An introduction with its figures. */
 export interface Illustrated {
   readonly text: string;
-  /** In the order of the figures, of which the first is the famous one. */
+  /** The violations that the figures show, in their order. The first is the protocol's famous counterexample. */
   readonly failures: readonly ShownFailure[];
 }
 
@@ -121,7 +121,7 @@ async function figureOf(command: string, file: string, sources: FigureSources): 
   return { shown, failure: failureIn(told ?? trace, property) };
 }
 
-/** Undefined if a mutation has changed the protocol itself, and not only the world around it. */
+/** The failure that a counterexample shows. Undefined if a mutation has changed the protocol itself, and not only its environment. */
 function failureIn(trace: Trace, { name }: TraceProperty): ShownFailure | undefined {
   const { model } = trace;
   const mutation = model.protocol.mutations[model.mutation ?? ''];

@@ -160,7 +160,7 @@ export function statesSection({ sizes: [first], steps }: Study, figures: Figures
   if (states === undefined || first === undefined) return undefined;
   const { graph, shown } = states;
   const { ending, size, searches } = first;
-  // The picture shows what the plain search had found before others took over.
+  // The picture shows only the states that the plain search found before other searches took over.
   const isSample = searches !== undefined || (countsZones(first) && steps[0]?.complete === false);
   const { distinctStates } = isSample || countsZones(first) ? (steps[0] ?? first) : first;
   const count = `${groupedDigits(distinctStates)} ${distinctStates === 1 ? 'state' : 'states'}`;
@@ -213,7 +213,7 @@ function stateRows({ states }: ChartOutline): readonly (readonly string[])[] {
       means,
     ];
   });
-  // Its description is above the picture.
+  // The root state only gets a row if it has more than its description, which is above the picture.
   const isPlain = root?.slice(1).every((cell) => cell === '') !== false;
   return isPlain ? others : [root, ...others];
 }
@@ -239,7 +239,7 @@ function arrowRow(
   ];
 }
 
-/** Empty if the transition changes no state. */
+/** The targets of a transition, as text. Empty if it changes no state. */
 function targetsText({ source, targets, reenters }: OutlineArrow): string {
   const texts = targets.map((target) =>
     target === '' ? 'the start of the machine' : code(target),

@@ -14,7 +14,7 @@ export interface SizeResult
     SizeDoubts,
     Pick<CheckJson, 'distinctStates' | 'generatedStates' | 'depth'>,
     Partial<Pick<CheckJson, 'verdict' | 'ending' | 'symbolic' | 'zones'>> {
-  /** Without them, the table of properties leaves this size out. */
+  /** The results for the properties. Without them, the table of properties leaves this size out. */
   readonly properties?: readonly Outcome[] | undefined;
   readonly cpuSeconds?: number | undefined;
 }
@@ -56,7 +56,7 @@ export function withSections(
   mutated?: MutationResults,
 ): string {
   const wanted = [...sections].filter(([name]) => sectionsOf(page).includes(name));
-  // Without any, the error explains how to mark one.
+  // If the page has no sections, this throws the error that explains how to mark one.
   if (wanted.length === 0) return withSection(page, 'properties', '');
   return wanted.reduce(
     (text, [name, write]) => withSection(text, name, write(protocol, sizes, mutated) ?? ''),
@@ -124,7 +124,7 @@ export function sizesTable(protocol: Protocol, sizes: readonly SizeResult[]): Pa
   );
 }
 
-/** A symbolic search knows only the number of states. */
+/** The table cells with the counts of a size. A symbolic search knows only the number of states. */
 function countCells(size: SizeResult): string[] {
   const { symbolic, distinctStates, generatedStates, depth } = size;
   if (countsZones(size)) return [counted(distinctStates, 'zone'), '', ''];

@@ -50,7 +50,7 @@ export interface Selection {
 export interface Found {
   /** The checks by name. Some are missing after an interruption. */
   readonly checks: ReadonlyMap<string, PageCheck>;
-  /** The explored steps of the sizes, by the same names. */
+  /** The explored steps of the sizes, by the names of their checks. */
   readonly steps: ReadonlyMap<string, CountedSteps>;
   /** The searches for mutations in the verified sizes, by names such as `mutation no-log in size tiny`. */
   readonly trials?: ReadonlyMap<string, TrialOutcome>;
@@ -81,7 +81,7 @@ export interface Study {
   readonly sizes: readonly PageCheck[];
   /** The explored steps of these checks, in the same order. */
   readonly steps: readonly ExploredSteps[];
-  /** One for each mutation. */
+  /** The check of each mutation. */
   readonly mutations: readonly CheckJson[];
   /** For each of these mutations, one of the sizes that catches it. `defaults` stands for a protocol without sizes. */
   readonly caughtIn?: CatchingSizes;
@@ -104,7 +104,7 @@ export interface StudyOptions extends Pick<
   readonly spec: string;
   /** The maximum number of states for the check of a size. */
   readonly statesMax: number;
-  /** The same for a mutation, whose check only has to find a counterexample. */
+  /** The maximum number of states for the check of a mutation, which only has to find a counterexample. */
   readonly mutationStatesMax: number;
   /** With `auto`, searches take turns for some seconds on each protocol that has more states than these limits. */
   readonly search?: 'auto' | undefined;
@@ -195,7 +195,7 @@ async function checkAll(protocol: Protocol, options: StudyOptions) {
   return { checks, steps };
 }
 
-/** A size is the longer the more states it has. A mutation usually ends early, at its counterexample. */
+/** Starts a check as a job, with an estimate of its length. A size takes longer the more states it has, and a mutation usually ends early. */
 function startCheck(protocol: Protocol, task: CheckTask, options: StudyOptions) {
   const { pool, signal, recorded, statesMax, lengths } = options;
   const { name, choices } = task.question;
@@ -232,7 +232,7 @@ function isSampled(
   return featuresOf(protocol, size).every((feature) => tried.includes(feature));
 }
 
-/** A sample won't do if it contradicts the record, or if no check so far has a trace that the record promises. */
+/** Whether a sample can replace the whole check. It can't if it contradicts the recorded result, or if no check so far has a trace that the record promises. */
 function isEnough({ sample }: CheckAnswer, earlier: readonly CheckJson[]): boolean {
   if (sample === undefined) return true;
   const shown = earlier.flatMap(({ properties }) => properties);
@@ -321,7 +321,7 @@ function sampleQuestions(
   );
 }
 
-/** A trial that catches nothing costs as much as the check of its size. */
+/** The maximum number of mutations to try for one property. A trial that catches nothing costs as much as the check of its size. */
 const sampledMutationsMax = 3;
 
 function trialQuestion(mutation: string, size: string | null): Question {
