@@ -137,7 +137,7 @@ function refusalOf(error: unknown): FaultlineError | undefined {
 /**
  * Parses a command line as a command reads it, or as `faultline` itself does.
  *
- * @param parameters - Those of the spec. An option of the same name is then one only under its second name.
+ * @param parameters - The spec's parameters. An option with the same name as one of them must be written as `--option:name`.
  */
 function parseFor(
   command: Command | undefined,

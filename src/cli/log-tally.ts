@@ -40,7 +40,7 @@ export class LogTally {
   /**
    * The end of a result in which every event is explained and nothing unexpected is violated.
    *
-   * @param explained - The sentence that says so of the events.
+   * @param explained - The sentence that says that the events are explained.
    */
   ending(explained: string): { readonly lines: readonly string[]; readonly code: ExitCode } {
     const { properties, processes, protocol } = this.#model;

@@ -13,7 +13,7 @@ export type Output = Pick<NodeJS.WriteStream, 'write'> & {
 const colored = new WeakSet<Output>();
 
 /**
- * Prints a text in which a terminal finds nothing to obey but our own colors. Everything that people read goes through
+ * Prints a text with its control characters escaped, except for Faultline's own colors. Everything that people read goes through
  * this function, because anything in it may come from a user's file.
  *
  * @returns Whether the stream can take more.

@@ -154,7 +154,7 @@ function transitionsTable(machine: MachineDescription, codeAt: CodeAt): Part {
   return table(['from', 'on', 'to', 'actions', 'description'], rows);
 }
 
-/** The source states of a transition, as text for a table. XState tries the transitions of the innermost states first. */
+/** The source of a transition, for a table. A transition of the root only applies in states that don't take the event themselves. */
 function sourceText({ kind, source, trigger }: OutlineArrow, { outline }: MachineDescription) {
   if (source !== '') return code(source);
   const isTakenFirst = (other: OutlineArrow) =>

@@ -38,7 +38,7 @@ function inline(text: string): string {
 }
 
 /**
- * What means more than itself: in Markdown, in the extensions of VitePress (`{.attributes}`, `:emoji:`, `[[toc]]`,
+ * Matches the characters that have a special meaning: in Markdown, in the extensions of VitePress (`{.attributes}`, `:emoji:`, `[[toc]]`,
  * `::: containers`), and for VitePress itself, which replaces `<!-- @include: file -->` even in code.
  */
 const markup =

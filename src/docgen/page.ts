@@ -306,7 +306,7 @@ function messagesSection(study: Study, figures: Figures): Part {
   );
 }
 
-/** Lists the names of states, as text. A chart without states has no state name. */
+/** Lists the names of states. The empty name of a chart without states becomes "any state". */
 function statesText(states: readonly string[]): string {
   return states.map((state) => (state === '' ? 'any state' : code(state))).join(', ');
 }

@@ -254,7 +254,7 @@ export function withoutMutation(model: Model, part: 'charts' | 'environment'): M
   });
 }
 
-/** The model whose states record the faults that these properties excuse, or that its timers depend on. @internal */
+/** A copy of a model whose states record whether certain unlimited faults have occurred: those that excuse these properties, or that its timers depend on. @internal */
 export function withFlags(
   { flagged: _, ...model }: Model,
   properties: readonly object[] = Object.values(model.properties),
@@ -327,7 +327,7 @@ function startsOf(
   );
 }
 
-/** A model whose ready-made servers are made for other faults than its own. @internal */
+/** A copy of a model whose ready-made servers are built for the given faults instead of the model's own. @internal */
 export function withServersUnder(model: Model, faults: Faults): Model {
   const { protocol, parameters } = model;
   const mutation = model.mutation === undefined ? undefined : protocol.mutations[model.mutation];

@@ -70,8 +70,7 @@ export function monitor(says: string, chart: AnyStateMachine, notes: MonitorNote
 }
 
 /**
- * The properties that monitors define. A chart with the tag `violation` defines one with the monitor's name,
- * and a chart with the tag `hot` defines one whose name ends in `-hot`.
+ * The properties that monitors define. A chart with the tag `violation` defines a property with the monitor's name, and a chart with the tag `hot` defines a property whose name ends in `-hot`.
  *
  * @throws FaultlineError `FL107` for a chart that has neither tag, `FL108` for a value that isn't a monitor.
  * @internal

@@ -81,7 +81,7 @@ export function observer<Memory extends object>(
 export type MonitorRules =
   { readonly kind: 'observer'; readonly rules: Rules<unknown> } | HistoryRules;
 
-/** The rules of each such chart, by its configuration. @internal */
+/** The rules of each chart made by `observer` or `linearizable`, by its configuration. @internal */
 export const monitorRules = new WeakMap<object, MonitorRules>();
 
 /**

@@ -253,7 +253,7 @@ class OrderSearch<Call, Answer> {
     return { cut, state: this.#table.initial, used: 0n, cost: 0 };
   }
 
-  /** A search level by level that keeps at most `width` moves. Returns undefined if it has found no order, but has left out some moves. */
+  /** A search level by level that tries a limited number of moves in each level. Returns undefined if it has found no order, but has left out some moves. */
   #pass(width: number): OrderResult<Call, Answer> | undefined {
     let agenda: Agenda<Call, Answer> = new Map([[0, [this.#start()]]]);
     let isExhaustive = true;

@@ -101,7 +101,7 @@ export function strictPolicy(): ProcessPolicy {
   };
 }
 
-/** What a guard itself returns. @internal */
+/** Calls a guard and returns its result unchanged. @internal */
 export function ownResult({ guard, given }: GuardCall): unknown {
   return guard(...given);
 }

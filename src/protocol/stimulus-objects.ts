@@ -28,7 +28,7 @@ export class NamedStimuli {
   /** The stimuli by a hash of their data. Undefined if no event has an object whose identity a copy would lose. */
   #byHash: Map<number, NamedStimulus[]> | undefined;
 
-  /** @param areLive - Whether any object may be a part of the context. Otherwise only those count that have a note. */
+  /** @param areLive - Whether any object may be a part of the context. Otherwise, only objects with a `ValueNote` keep their identity. */
   constructor(events: readonly EventObject[], areLive = false) {
     const isKept = areLive || events.some(hasKnownObject);
     this.all = isKept ? events.map((event) => this.#add(event)) : events.map(namedByItself);
@@ -111,9 +111,9 @@ export function noteStimulusConstants(
 const originals = new WeakMap<EventObject, EventObject>();
 
 /**
- * The frozen names of the stimuli that a role lists.
+ * Frozen copies of the stimuli that a role lists, by which tables and traces name them.
  *
- * @param again - Lists them once more.
+ * @param again - Lists the stimuli again, to find out which of their objects are constants.
  */
 export function declaredNames(
   events: readonly EventObject[],

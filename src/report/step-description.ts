@@ -185,7 +185,7 @@ export function effectTexts(
  * Names of events and timers are in backticks.
  *
  * @param before - How the processes look before the step. If a look has words for a state, they replace its name.
- * @param after - The same after the step.
+ * @param after - How the processes look after the step.
  */
 export function briefSentence(
   step: Effects | TakenStep,

@@ -249,7 +249,7 @@ const colorOrObeyed = new RegExp(`${colorCode}|(?!\\n)${obeyedByTerminal}`, 'gu'
 const workflowCommand = /^([^\S\n]*):(?=:)|#(?=#\[)/gm;
 
 /**
- * A text of several lines in which a terminal finds nothing to obey, and GitHub no command. What users have named can't
+ * Escapes the control characters and GitHub workflow commands in a text of several lines, so that a user's names can't
  * change the window's title, hide other lines or annotate a job.
  *
  * @param isColored - Whether the text has the colors of a palette. They are kept.

@@ -30,7 +30,7 @@ export class ProcessTimers {
 
   /**
    * @param onOver - Called when a timer is over. {@link stop} then removes it.
-   * @param onLong - Called when {@link takeDeadlines} has a new one. Undefined if timers begin anew after a restart.
+   * @param onLong - Called when {@link takeDeadlines} has a new deadline. Undefined if timers begin anew after a restart.
    */
   constructor(onOver: (name: string) => void, onLong: (() => void) | undefined) {
     this.#onOver = onOver;

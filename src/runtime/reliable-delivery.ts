@@ -162,7 +162,7 @@ export class ReliableDelivery {
   }
 
   /**
-   * Puts a message that its transport can't carry after all others, which would wait for it.
+   * Moves a message that the transport can't carry to the end of its queue, so that it doesn't block the others.
    *
    * @returns Whether it was the first one, and there are others.
    */

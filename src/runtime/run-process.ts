@@ -500,7 +500,7 @@ class Running implements RunningProcess {
     this.#steps.push({
       take: () => {
         if (this.#isReliable) {
-          // Refuse a message whose step would send to a receiver with a full queue. Its sender resends it, and a live receiver soon has room.
+          // Don't accept a message whose step would send to a receiver that is down and has a full queue. The sender will resend it. If that receiver is up, there will soon be room.
           const full = this.#fullReceiverOn(event);
           if (full !== undefined && !this.#isUp(full)) return undefined;
           if (!this.#delivery.receive(frame)) return undefined;

@@ -152,7 +152,7 @@ export function skippedLines(skipped: readonly string[], { columns, palette }: T
   return wrap(onOneLine(`Left out by --only: ${skipped.join(', ')}.`), columns).map(palette.warn);
 }
 
-/** The stream for the verdict. If a trace format is requested, the trace gets stdout and the verdict goes to stderr. */
+/** The stream for the verdict. With a trace format for another program, the trace gets stdout and the verdict goes to stderr. */
 function reportStream({ format }: Output): NodeJS.WriteStream {
   return isExchangeFormat(format) ? process.stderr : process.stdout;
 }

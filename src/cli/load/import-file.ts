@@ -36,7 +36,7 @@ const placeFinders: FindPlace[] = [];
 /**
  * Imports a user's JavaScript or TypeScript file with all its imports. Types are not checked.
  *
- * @param path - Absolute.
+ * @param path - An absolute path.
  * @param how - `partly` replaces what fails by stubs, and lists it in the export {@link unloadedExport}.
  * @throws Any error that the file throws; an error of esbuild if it doesn't compile.
  */

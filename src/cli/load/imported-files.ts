@@ -15,7 +15,7 @@ export interface ImportedFiles {
 /**
  * Finds a user's file and everything that it imports, except packages.
  *
- * @param file - Absolute.
+ * @param file - An absolute path.
  * @param options - How to bundle the file.
  */
 export async function importedFiles(file: string, options: BuildOptions): Promise<ImportedFiles> {

@@ -51,7 +51,7 @@ export interface FoundSpec {
  * Finds the protocol or machine that the user requested.
  *
  * @param spec - The name of a bundled spec, or the path of a file, or `path#name`.
- * @param surroundings - What to assume about those of a machine, or a function that reads it. It isn't called for a file
+ * @param surroundings - What to assume about the environment of a machine, or a function that reads it. It isn't called for a file
  * with a protocol, which declares its own.
  * @param takesSteps - Whether the command runs the charts. Only then are they compared with a fresh copy, which loads
  * the file again and can be slow.

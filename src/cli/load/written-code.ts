@@ -35,7 +35,7 @@ export type FindPlace = (compiled: string, near?: number) => WrittenPlace | unde
 /**
  * Makes a function that finds where code of a bundle begins in the user's files.
  *
- * @param folder - That of the file that was bundled.
+ * @param folder - The folder of the file that was bundled.
  */
 export function writtenPlacesIn({ code, sourceMap }: Bundle, folder: string): FindPlace {
   let map: SourceMap | undefined;

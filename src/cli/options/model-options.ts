@@ -173,7 +173,7 @@ const needs: readonly {
 ];
 
 /**
- * Refuses options about faults that can't occur. An option that only forbids something is right in any case.
+ * Refuses options about faults that can't occur. An option that only forbids something is always accepted.
  *
  * @throws FaultlineError `FL601`.
  */

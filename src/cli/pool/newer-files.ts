@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 
 /**
- * Watches what is read from now on. Call it before the guard is installed, which wraps the same functions.
+ * Tracks the files that are read from now on. Call it before the guard is installed, which wraps the same functions.
  *
  * @returns A function that tells whether a file that was changed after `sinceMs` has been read since its last call.
  */

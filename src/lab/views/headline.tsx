@@ -87,7 +87,7 @@ function useRunHeadline(shown: OpenProtocol): RunHeadline {
 }
 
 /**
- * Whether any run can go wrong, and what was checked. If the run on the page does, only the headline names the harm.
+ * The panel that says whether any run can go wrong, and what was checked. If the run on the page goes wrong, only the headline names the harm.
  *
  * @param own - The headline beside it.
  */
@@ -223,7 +223,7 @@ export function headlineSize({ length }: { readonly length: number }): string {
 }
 
 /**
- * A run that violates a property answers the question without a search.
+ * The answer to "Can it go wrong?" if the reader's own run violates a property, which needs no search.
  *
  * @param harmful - The step that the page's headline names. A run can do harm twice, and both must count the same steps.
  */

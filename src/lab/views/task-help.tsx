@@ -17,8 +17,7 @@ import { arrangeSets } from './sets-picture.tsx';
 const presses = signal({ at: '', count: 0 });
 
 /**
- * The help with an unsolved task. Hint gives the author's words, one hint at a time, and then the checker's next move.
- * Those words are of no use once the task is hopeless.
+ * The help with an unsolved task. The Hint button shows the author's hints one at a time, and then the checker's next move. The author's hints are skipped once the goal is out of reach.
  *
  * @param goal - What to achieve, if the page's headline doesn't say it. It stays in view with the buttons.
  */

@@ -58,7 +58,7 @@ function copyOf(value: unknown, copies?: Copies): unknown {
 /**
  * A frozen copy of an array, a record or a collection with changed parts, or the value itself if `change` returns each part as it is.
  *
- * @param copies - The results so far. With them, equal objects stay equal.
+ * @param copies - The copies so far. With them, an object that occurs twice is copied only once.
  */
 export function withParts(
   value: Readonly<Record<string, unknown>>,

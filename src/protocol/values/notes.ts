@@ -123,7 +123,7 @@ export function constantsText(event: object): string {
  *
  * @param before - The values that the step could read.
  * @param one - The values after the step. They have the same form as `other`.
- * @returns The outermost new ones.
+ * @returns The outermost objects that are newly found to be constants.
  */
 export function noteConstants(
   before: readonly unknown[],

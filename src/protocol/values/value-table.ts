@@ -144,7 +144,7 @@ export class ValueTable {
   }
 
   /**
-   * A new frozen object with a number. For a value that is no data, the first one that had this number.
+   * Makes a new frozen object from its number. For a value that isn't plain data, returns the first object that had this number.
    *
    * @param valueOf - Gives the object for each part that is a tuple, in order.
    */
@@ -229,7 +229,7 @@ export class ValueTable {
 
   #numberOfKeys(keys: readonly string[]): number {
     const { tuples } = this;
-    // The last key selects the cached key list, because records of a few shapes alternate.
+    // Several key lists are cached, by a cheap hash, because records of a few shapes alternate.
     const last = keys[keys.length - 1] ?? ' ';
     const slot = (keys.length + 7 * last.length + (last.charCodeAt(0) | 0)) % recentKeysCount;
     const recent = this.#recentKeys[slot];

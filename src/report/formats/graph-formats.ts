@@ -261,9 +261,9 @@ export function traceDot(
 }
 
 /**
- * The edges of a graph, those between the same two states together.
+ * Groups the edges of a graph that connect the same two states.
  *
- * @param edges - Those that leave a state stand one after the other, as `stateGraph` lists them.
+ * @param edges - The edges that leave one state must be adjacent, as `stateGraph` lists them.
  */
 function* edgesBetween(edges: readonly GraphEdge[]): Iterable<readonly GraphEdge[]> {
   let from: number | undefined;

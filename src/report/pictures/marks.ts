@@ -69,7 +69,7 @@ export function timelineMarks(
 }
 
 /**
- * The marks that have room, if each needs a part of the timeline for itself.
+ * Selects the marks that fit on the timeline without overlapping.
  *
  * @param stepsOf - The width of a mark, in steps.
  */

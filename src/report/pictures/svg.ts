@@ -259,9 +259,9 @@ export function pointsText(points: readonly Point[]): string {
 }
 
 /**
- * A line through some points as the attribute `d` of a path has it, its corners rounded.
+ * The `d` attribute of a path through some points, with rounded corners.
  *
- * @param radius - Of the corners; smaller ones where the points are close together.
+ * @param radius - The radius of the corners. It is reduced where points are close together.
  */
 export function roundedPath(points: readonly Point[], radius: number): string {
   const [first, ...rest] = points;

@@ -89,7 +89,7 @@ export function headLines(
 }
 
 /**
- * Each property with its verdict, and the names of those that are not asked.
+ * Lines for each property with its verdict, and for the names of the properties that don't apply.
  *
  * @param wordsOf - The verdict in words.
  * @internal
@@ -163,7 +163,7 @@ function markOf({ verdict, expected }: PropertyResult): Mark {
   }
 }
 
-/** What was expected of a property, where that is worth saying. @internal */
+/** The note on a property's expected verdict, where that is worth saying. @internal */
 export function asExpected({ verdict, expected }: PropertyResult): string {
   if (expected === 'holds') return '';
   if (verdict === 'violated') return ', as expected';
@@ -171,7 +171,7 @@ export function asExpected({ verdict, expected }: PropertyResult): string {
   return isOpen ? '' : ', although a violation was expected';
 }
 
-/** A goal doesn't hold, it is reached. Undefined for other properties. @internal */
+/** The verdict on a goal, which says "reached" instead of "holds". Undefined for other properties. @internal */
 export function reachedText({ kind, verdict, trace }: PropertyResult): string | undefined {
   if (!showsWitness(kind) || trace === undefined || verdict === 'violated') return undefined;
   return `reached in ${counted(trace.steps.length, 'step')}`;
@@ -255,7 +255,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
   ];
 }
 
-/** A violation with its chart; a witness is counted above, and its chart can be asked for. @internal */
+/** The sequence chart of a violation. A witness gets none: its length is listed with its property, and its chart can be requested. @internal */
 export function traceLines(
   property: Explained<PropertyResult>,
   options: Omit<TraceTextOptions, 'property'>,

@@ -56,7 +56,7 @@ export interface TraceTextOptions extends StepTextOptions {
 }
 
 /**
- * Words a trace as `traceText` does.
+ * Writes a trace that is already explained as text. The public `traceText` calls it.
  *
  * @param explanation - From `explainTrace`. A trace without a property needs none.
  */

@@ -12,8 +12,7 @@ interface NeverOptions {
 }
 
 /**
- * What a check never exercised, in one sentence: `Unexercised: participant: state prepared, …`. What
- * follows is left out: a transition from a state that is never entered, or for a message that never comes.
+ * What a check never exercised, in one sentence: `Unexercised: participant: state prepared, …`. Mere consequences are left out, such as a transition from a state that is never entered, or for a message that never comes.
  *
  * @returns undefined when there is nothing to say.
  */

@@ -37,7 +37,7 @@ function followsServerRules(process: ProcessDeclaration): boolean {
 }
 
 /**
- * A protocol under the rules of a stamp.
+ * A protocol with the version of the server rules that a trace or link has recorded as `stamp`.
  *
  * @throws FaultlineError `FL503` for the stamp of a later version.
  */

@@ -285,7 +285,7 @@ function partitionWith(
 }
 
 /**
- * The settings of a link that was stored before the protocol had all its parameters, or while its mutation had others.
+ * The settings of a link that was stored before the protocol had all its parameters, or while its mutation had other parameters.
  *
  * @returns Undefined if the link has values for all parameters with a `legacy` value.
  */

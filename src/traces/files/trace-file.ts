@@ -39,7 +39,7 @@ export type TraceFile = Readonly<{
   network: Network;
   /** The faults that the model allows. */
   faults: Faults;
-  /** The timing of the model. Left out if timers may fire at any moment. */
+  /** Left out where timers may fire at any moment. */
   time?: Time | undefined;
   /** If the trace has shorter ticks than the check: how many of them one clock can gain or lose in one error. */
   ticksPerError?: number | undefined;
@@ -59,7 +59,7 @@ export type TraceFile = Readonly<{
   steps: readonly TraceFileStep[];
   /** The number of steps before the cycle, which repeats forever. */
   cycleStart?: number | undefined;
-  /** For a counterexample to a refinement: the steps as the abstract protocol sees them. */
+  /** Of a counterexample to a refinement: the steps as the abstract protocol sees them. */
   abstract?: AbstractTrace | undefined;
   /** For a counterexample to `linearizable`: the calls and their answers. */
   history?: readonly CallInterval[] | undefined;

@@ -29,9 +29,9 @@ export interface OpenReceipt extends LoggedReceipt {
 }
 
 /**
- * The explanation after a process sends a message that its log rules allow, and its chart has not just emitted.
+ * Extends an explanation of the log by a message that the sender's chart hasn't emitted, if its log rules allow the message.
  *
- * @returns If they refuse it, their reason, which may be empty.
+ * @returns If the rules refuse the message, their reason, which may be empty.
  */
 export function sendByRules(
   model: Model,

@@ -167,7 +167,7 @@ export class LogFollower {
     return this.#best.uncheckedFields;
   }
 
-  /** Whether an event receives a message that may stand for one that its sender has still to log. @internal */
+  /** Whether a received message could also be a later, equal message that its sender hasn't logged yet. @internal */
   isAmbiguous(event: LoggedEvent): boolean {
     return this.#steps.isAmbiguous(this.#best, withOpaqueTexts(event, this.#opaque));
   }
@@ -362,7 +362,7 @@ export class LogFollower {
    * Explains the last events again with steps that are missing in the log. It goes back as few events as possible.
    *
    * @param isGood - Whether an explanation is wanted. Default: any.
-   * @param processes - Those whose missing steps are tried. Default: those that can make an event possible.
+   * @param processes - The processes whose missing steps are tried. Default: those that can make an event possible.
    */
   #reconsider(
     event: LoggedEvent,
@@ -388,7 +388,7 @@ export class LogFollower {
    * The explanations of an event with up to a few missing steps before it, and with faults.
    *
    * @param events - The event, and those that follow.
-   * @param search - `isLast`: whether only the last event is explained. Then those with the fewest missing steps are enough.
+   * @param search - `isLast`: whether only the last event is explained. Then the explanations with the fewest missing steps are enough.
    */
   #explainWithMissing(
     explanations: readonly Explanation[],

@@ -42,7 +42,7 @@ const retracedMax = 2000;
 const lookedMax = 300;
 
 /**
- * Takes a trace again, for its texts and pictures.
+ * Replays a trace to collect the data for its texts and pictures.
  *
  * @param property - The property that the trace violates or witnesses, if any.
  */

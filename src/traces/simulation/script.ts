@@ -135,7 +135,7 @@ const retraced = new WeakMap<ModelStepper, Retraced>();
 /**
  * The path to a step as the indices that a new stepper follows, such as that of a worker or of whoever opens a link.
  *
- * `Step.choice` won't do. A stepper lists messages in the order in which it has first seen them, so its indices depend on
+ * `Step.choice` can't be used for this. A stepper lists messages in the order in which it has first seen them, so its indices depend on
  * the other states that it has expanded.
  *
  * Cost: one expansion for each step that is new since the last call, or for all steps of another branch.

@@ -9,7 +9,7 @@ import { writtenMachines } from './chart-reader.ts';
 /**
  * The charts in a file and in the files that it imports, except packages.
  *
- * @param file - Absolute.
+ * @param file - An absolute path.
  */
 export async function commentedCharts(file: string): Promise<readonly CommentedChart[]> {
   return (await sourceFiles(file)).flatMap((path) => {

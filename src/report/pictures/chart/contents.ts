@@ -102,7 +102,7 @@ const gap = 5;
 const indent = 14;
 
 /**
- * What stands in a state, or above the states inside it.
+ * The text and tags to draw in a state, or above its children.
  *
  * @param all - The arrows of the chart.
  */
@@ -154,9 +154,9 @@ export function emptyContent(size: number): Content {
 }
 
 /**
- * What stands in the label of an arrow.
+ * The text of an arrow's label.
  *
- * @param isListed - Whether it is one of many beside a line. It then takes few lines.
+ * @param isListed - Whether the label is one of many beside a line. It then uses fewer lines of text.
  */
 export function arrowContent(
   arrow: OutlineArrow,
@@ -170,7 +170,7 @@ export function arrowContent(
 }
 
 /**
- * A label in its place.
+ * Positions the text of a label.
  *
  * @param align - From 0 for flush left to 1 for flush right.
  * @param gap - The room below its first line.

@@ -154,9 +154,9 @@ export type Notes = ReadonlyMap<string, string>;
 export const noNotes: Notes = new Map();
 
 /**
- * The label of an arrow: what it waits for, its guard in square brackets, its effects after a slash.
+ * The label of an arrow: its trigger, its guard in square brackets, its effects after a slash.
  *
- * @param all - The arrows of the chart, of which those that wait for the same are tried in order.
+ * @param all - All arrows of the chart. Arrows with the same source and trigger are tried in order.
  * @param isNarrow - Whether to prefer more lines to longer ones.
  */
 export function arrowLines(

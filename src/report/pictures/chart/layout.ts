@@ -382,10 +382,10 @@ export interface HeaderShift {
 }
 
 /**
- * How far to the right the words at the top of a state move, so that no line runs across them.
+ * How far to move the text at the top of a state to the right, so that no line runs across it.
  *
- * @param band - The top of the state, in which the words stand.
- * @param width - Of the words, with some space on both sides.
+ * @param band - The top of the state, where the text is.
+ * @param width - The width of the text, with some space on both sides.
  * @param ways - All lines of the chart.
  */
 export function headerPlace(

@@ -179,7 +179,7 @@ function withoutOnlyEntries(
 const writtenLineCost = 450;
 
 /**
- * The lines of a chart in the order in which they are given up: the longest first.
+ * The lines of a chart in the order in which they are replaced by text: the longest first.
  *
  * @returns Those that are `needed` form a tree, which has one line into each state.
  */

@@ -310,7 +310,7 @@ function start({ dot, points }: PlacedStart, isMain: boolean): SvgElement {
   ]);
 }
 
-/** @param hasFoot - Whether to mark its start: it begins at a border that other lines only cross. */
+/** @param hasFoot - Whether to mark the arrow's start, because it begins at a border that other lines only cross. */
 function arrowLine({ name, points }: PlacedArrow, marks: ChartMarks, hasFoot: boolean): SvgElement {
   const classes = ['arrow', ...markOf(name, marks)].join(' ');
   const isThick = rankOf({ name }, marks) === 2;

@@ -22,7 +22,7 @@ export interface DrawnStep extends RoleStep {
 }
 
 /**
- * The condition under which an event leads to these steps, and not to their rivals. Every step meets it.
+ * The condition under which an event leads to these steps, and not to `rivals`. Each of the steps meets it.
  *
  * @param rivals - The steps from the same state on the same event that end elsewhere.
  * @returns Null if no guard decides.

@@ -91,7 +91,7 @@ function borders(partition: Partition, things: readonly Obstacle[], plate: Dimen
 }
 
 /**
- * The part of a line that is on the plate.
+ * Clips a line to the area of the picture.
  *
  * @param limits - Further conditions `[a, b, c]`, each for `a * x + b * y <= c`.
  */

@@ -309,7 +309,7 @@ function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgE
   return isRunning === true ? [] : said(action.process, 'timeout', 'clock');
 }
 
-/** @param isMoving - Whether it travels towards the boxes. */
+/** @param isMoving - Whether the tag moves towards the boxes. */
 function tagBeside(
   surface: Surface,
   boxes: readonly Box[],

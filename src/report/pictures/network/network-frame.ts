@@ -42,7 +42,7 @@ const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
 const frames = new WeakMap<object, Map<string, Frame>>();
 
 /**
- * Finds places at which the things have room for all that they show in the course of a run.
+ * Finds fixed positions at which the processes have room for everything that they show during a run.
  *
  * @param isOutgrown - Whether the step needs more room than was foreseen.
  */
@@ -112,7 +112,7 @@ function laterSteps(
 }
 
 /**
- * Each thing as it starts, and with all looks that its role has in some steps.
+ * For each process, its initial look and all looks that its role has in the given steps.
  *
  * @param unknown - What else can happen, if the steps are only a sample.
  */
@@ -140,7 +140,7 @@ function membersOf(
 /** The least width of a picture, in pixels, that has the grid of logs beside its plate. */
 export const gridBesideFrom = 800;
 
-/** @param rows - The number of logs in the grid, which is beside the plate or, without room, below it. */
+/** @param rows - The number of logs in the grid, which is beside the processes or, without room, below it. */
 function framed(members: Parameters<typeof processLayout>[0], room: DrawingArea, rows: number) {
   const isBeside = rows > 0 && room.width >= gridBesideFrom;
   const width = isBeside ? Math.max(530, Math.round(room.width * 0.62)) : room.width;

@@ -373,9 +373,9 @@ function sideAt(cos: number, sin: number, isCompact: boolean): NoteSide {
 }
 
 /**
- * The largest radius at which things fit into a length, and how far their center is then from its middle.
+ * The largest radius at which the shapes on a ring fit into `room`, and the offset of the ring's center from the middle.
  *
- * @param things - Of each, its place from -1 to 1, where it starts relative to that place, and its length.
+ * @param things - For each shape: its position from -1 to 1, where it starts relative to that position, and its length.
  */
 function fit(things: readonly (readonly [number, number, number])[], room: number, most: number) {
   const limits = things.flatMap(([one, start]) =>

@@ -159,7 +159,7 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
 }
 
 /**
- * Places what stays, before the messages that pass. The harm has the first choice of a place.
+ * Places the links, loops and tags for harm, before any messages. The tags get the first choice of a place.
  *
  * @param step - The step whose refusal is drawn instead of a link.
  */

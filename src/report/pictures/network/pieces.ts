@@ -128,7 +128,7 @@ export function badgePiece(whole: string, hue: Hue, widthMax: number): Piece {
 }
 
 /**
- * A label on a solid ground, in at most three lines.
+ * A label on a solid background, in at most three lines.
  *
  * @param kind - `frozen`, `kept` and `harm` have colors; others are ink.
  */
@@ -219,8 +219,7 @@ export function takeNearest(surface: Surface, wanted: Box): Box | undefined {
 }
 
 /**
- * Puts the first of some pieces that has room beside a shape and its notes. If none has, one takes the nearest free place.
- * On a full plate, it returns undefined.
+ * Places the first of the pieces that has room beside a shape and its notes. If none has, a piece takes the nearest free place. Returns undefined if the picture is full.
  *
  * @param pieces - The same text, in ever more lines.
  */

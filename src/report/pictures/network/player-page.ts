@@ -229,7 +229,7 @@ function listHtml({ lanes, steps }: PlayerPage): string {
 }
 
 /**
- * Packs films as JSON. A part is a piece of markup, or a list of the numbers of other parts. Each is stored once: most
+ * Packs the pictures of a run as JSON. A part is a piece of markup, or a list of the numbers of other parts. Each is stored once: most
  * steps change one process and one message.
  *
  * @param room - The maximum number of bytes. The first steps get no pictures if it isn't enough.
