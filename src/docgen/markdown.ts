@@ -38,7 +38,7 @@ function inline(text: string): string {
 }
 
 /**
- * What means more than itself: in Markdown, in the extensions of VitePress (`{.attributes}`, `:emoji:`, `[[toc]]`,
+ * Matches the characters that have a special meaning: in Markdown, in the extensions of VitePress (`{.attributes}`, `:emoji:`, `[[toc]]`,
  * `::: containers`), and for VitePress itself, which replaces `<!-- @include: file -->` even in code.
  */
 const markup =
@@ -216,7 +216,7 @@ function limitOf(
   { ending, distinctStates, searches }: CheckJson,
   usual: number,
 ): readonly string[] {
-  // Pictures show what the plain search had found before others took over.
+  // Pictures show only the states that the plain search found before other searches took over.
   if (searches !== undefined)
     return usual === pageStatesMax ? [] : [`--states-max ${pageStatesMax}`];
   const isCut = ending !== 'complete' && ending !== 'stopped';

@@ -9,7 +9,7 @@ import {
   type SequentialObject,
 } from './history.ts';
 import { monitorRules } from './observer.ts';
-import { monitor, type Monitor, type MonitorNotes } from './protocol.ts';
+import { monitor, type Monitor, type MonitorNotes } from './monitor.ts';
 import type { MonitorView } from './view.ts';
 import { quickWorkMax, searchOrder, workMax, type Placed } from './order-search.ts';
 import { ResultTable } from './result-table.ts';
@@ -120,7 +120,7 @@ export function historyChart(rules: HistoryRules): AnyStateMachine {
         watching: {
           always: { guard: 'isRefuted', target: 'refuted' },
           on: Object.fromEntries(
-            // A key can be a wildcard, so it needn't be the type of the event.
+            // A key can be a wildcard, so it may differ from the type of the event.
             Object.keys(heard).map((key) => [
               key,
               [

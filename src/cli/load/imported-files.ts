@@ -15,7 +15,7 @@ export interface ImportedFiles {
 /**
  * Finds a user's file and everything that it imports, except packages.
  *
- * @param file - Absolute.
+ * @param file - An absolute path.
  * @param options - How to bundle the file.
  */
 export async function importedFiles(file: string, options: BuildOptions): Promise<ImportedFiles> {
@@ -46,7 +46,7 @@ export function stampOf(paths: readonly string[]): string {
         const { mtimeMs, size } = statSync(path);
         return `${mtimeMs} ${size}`;
       } catch {
-        // Also a path that leads through a file, which a wrong import can name.
+        // Any error counts as a missing file, including a path through a file, which a wrong import can name.
         return 'missing';
       }
     })

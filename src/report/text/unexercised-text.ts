@@ -3,17 +3,16 @@ import type { CoverageItem } from '../../searches/exercised-parts.ts';
 import { onOneLine } from '../text-layout.ts';
 
 interface NeverOptions {
-  /** How many things are named; the rest is counted. */
+  /** The maximum number of unexercised parts to name. The rest is counted. */
   readonly namedMax?: number;
-  /** Where the rest is listed. */
+  /** The text that tells the reader where to find the remaining parts. */
   readonly whereRest?: string;
-  /** By default, all that are worth telling. */
+  /** The parts to name. By default, the `unexercised` parts of the result. */
   readonly parts?: readonly CoverageItem[];
 }
 
 /**
- * What a check never exercised, in one sentence: `Unexercised: participant: state prepared, …`. What
- * follows is left out: a transition from a state that is never entered, or for a message that never comes.
+ * What a check never exercised, in one sentence: `Unexercised: participant: state prepared, …`. Mere consequences are left out, such as a transition from a state that is never entered, or for a message that never comes.
  *
  * @returns undefined when there is nothing to say.
  */

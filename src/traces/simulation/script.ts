@@ -22,7 +22,7 @@ export type WrittenStep =
 
 /** A run in writing, from an initial state on. Links, trace files, and the stages of lessons are scripts. */
 export interface Script<Written extends WrittenStep = WrittenStep> {
-  /** What the run is of. By default, the protocol with its default parameters. */
+  /** The choices that make the run's model. By default, the protocol with its default parameters. */
   readonly model?: ModelChoices;
   /** The index of the initial state. 0 by default. */
   readonly initial?: number;
@@ -129,13 +129,13 @@ export interface RunChoices extends RunTiming {
   readonly choices: readonly number[];
 }
 
-/** The last retraced path of each stepper. */
+/** Caches the last path that {@link choicesTo} has retraced for each stepper. */
 const retraced = new WeakMap<ModelStepper, Retraced>();
 
 /**
  * The path to a step as the indices that a new stepper follows, such as that of a worker or of whoever opens a link.
  *
- * `Step.choice` won't do. A stepper lists messages in the order in which it has first seen them, so its indices depend on
+ * `Step.choice` can't be used for this. A stepper lists messages in the order in which it has first seen them, so its indices depend on
  * the other states that it has expanded.
  *
  * Cost: one expansion for each step that is new since the last call, or for all steps of another branch.
