@@ -41,6 +41,8 @@ export interface ServerTraits {
   readonly withCrashes?: ((role: never) => Partial<Role>) | undefined;
   /** Changes the role so that its replicas can lag. Older traces, `faultline run` and its logs have no lag. */
   readonly withLag?: ((role: Role) => Partial<Role>) | undefined;
+  /** Whether timers that the user doesn't know of end a failure, such as a failover. They fire under any fairness. */
+  readonly recoversByTimers?: boolean;
   /** What a crash of the server does to its connections. In a model, only a server that can crash has this field. */
   readonly connection?: ConnectionTraits | undefined;
   /** Whether the timer with this ID ends a lifetime that each request tests, so that no request sees an overdue key. */

@@ -1,7 +1,6 @@
 /** Which kinds of faults a model tries, so that a pass can say which it leaves out. */
 import { allFaultKinds, budgetOf, faultKinds, limitOf, type FaultKind } from './faults.ts';
 import type { Model } from './model.ts';
-import { hasConnections } from './server.ts';
 
 /** The kinds of faults and delays that a model leaves out, such as `crashes`. A single machine has none to try. */
 export function untriedIn(model: Model): readonly string[] {
@@ -10,7 +9,8 @@ export function untriedIn(model: Model): readonly string[] {
   return [
     ...(time.delayMax === 0 ? ['message delays'] : []),
     ...(time.timeouts === 'accurate' ? ['timeouts that fire too early'] : []),
-    ...(hasConnections(model) && isTried(model, 'reorder')
+    ...(model.processes.some(({ server }) => server?.isOrdered && !server.overtakes) &&
+    isTried(model, 'reorder')
       ? ['reordering on the connections to servers']
       : []),
     ...allFaultKinds.flatMap((kind) => {

@@ -22,7 +22,9 @@ const files = {
   'node_modules/tools/package.json': '{ "name": "tools", "main": "index.js" }',
   'commonjs.ts': `${xstate}import { size } from 'tools';\nexport const one = ${machine('size()')};`,
   'vite.ts': `${xstate}export const one = ${machine('Number(import.meta.env.VITE_SIZE)')};`,
-  'tsconfig.json': '{ "files": [], "references": [{ "path": "./tsconfig.app.json" }] }',
+  'tsconfig.json':
+    '{ "files": [], "references": [{ "path": "./tsconfig.node.json" }, { "path": "./tsconfig.app.json" }] }',
+  'tsconfig.node.json': '{ "extends": "@tsconfig/not-installed" }',
   'tsconfig.app.json': '{ "compilerOptions": { /* Vite */ "paths": { "#/*": ["./source/*"] } } }',
   'source/size.ts': 'export const size = 5;',
   'alias.ts': `${xstate}import { size } from '#/size';\nexport const one = ${machine('size')};`,

@@ -1,5 +1,14 @@
 /** Calls over gRPC or through a pool that a client hasn't awaited can overtake each other. */
-import { checkSync, defineProtocol, role, send, type Faults, type Time } from 'faultline';
+import {
+  checkSync,
+  checkText,
+  weak,
+  defineProtocol,
+  role,
+  send,
+  type Faults,
+  type Time,
+} from 'faultline';
 import { etcd, reads, unguarded } from 'faultline/specs/etcd';
 import { redis } from 'faultline/specs/redis';
 import { table } from 'faultline/specs/table';
@@ -56,6 +65,12 @@ describe.each(servers)('A call to $name', ({ make, write, read, valueIn }) => {
     expect(await verdictOn(hasty(make()))).toBe('violated');
     expect(verdictOfZones(hasty(make(), timed))).toBe('violated');
     await expect(amongPrograms(hasty(make()))).rejects.toThrow('(right)');
+  });
+
+  it('is described as concurrent in the result', () => {
+    const textOf = (server: Role) => checkText(checkSync(hasty(server)), { verbose: true });
+    expect(textOf(make())).toContain('Concurrent calls to server can overtake each other.');
+    expect(textOf(make(true))).toContain('Connections to server keep their order.');
   });
 
   it('keeps its place with `ordered: true`, and under earlier rules', async () => {
@@ -171,4 +186,30 @@ it('keeps the order of pipelined commands of Redis, which has one connection', a
   ];
   const client = pipelining(requests, ({ value }) => value === null);
   expect(await verdictOn(withClient(redis(), client, {}))).toBe('holds');
+});
+
+it.each<[string, Role, object[], string[]]>([
+  ['a failover', redis({ failovers: 1 }), [{ type: 'command', args: ['SET', 'a', 1] }], ['reply']],
+  [
+    'a slow watch',
+    etcd({ compactions: 1 }),
+    [{ type: 'watch', key: ['a'] }, put(1)],
+    ['watchResponse', 'watchCanceled'],
+  ],
+])('ends %s under a fairness that only names deliveries', (...[, server, requests, ends]) => {
+  const on = Object.fromEntries(ends.map((type) => [type, 'done']));
+  const client = createMachine({
+    initial: 'waiting',
+    states: { waiting: { entry: sendAll(...requests), on }, done: {} },
+  });
+  const protocol = defineProtocol({
+    id: 'recovery',
+    roles: () => ({ server, client: role(client) }),
+    properties: ({ eventually }) => ({
+      ends: eventually('the client hears of it', (view) => view.process('client').matches('done'), {
+        fairness: [weak('deliver')],
+      }),
+    }),
+  });
+  expect(checkSync(protocol).verdict).toBe('holds');
 });

@@ -133,6 +133,7 @@ export function etcd(given: EtcdOptions = {}): Role {
       overtakes,
       earlier: { beforeConnections: { chart: server, durable: [] } },
     }),
+    recoversByTimers: compactions > 0,
     chartBeforeLag: (own: typeof server) =>
       alterChart(sortingBy('key', own), {
         states: { serving: { on: { fallBehind: { guard: () => false } } } },

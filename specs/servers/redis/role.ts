@@ -157,7 +157,7 @@ export function redis<const Count extends number | undefined = undefined>(
       ...(!ordered && { beforeCrashes: { durable } }),
       ...(given.ordered === undefined && { beforeConnections: {} }),
     },
-    ...(failovers > 0 && { chartBeforeLag: withPlainFailovers }),
+    ...(failovers > 0 && { recoversByTimers: true, chartBeforeLag: withPlainFailovers }),
     withRestarts: (own) => ({
       chart: alterChart(own.chart, {
         on: {

@@ -361,17 +361,23 @@ function packageIn(folder: string): PackageJson | undefined {
  */
 async function aliasedFiles(path: string, from: string): Promise<readonly string[]> {
   const { createPathsMatcher, getTsconfig, parseTsconfig } = await import('get-tsconfig');
+  const nearest = unlessInvalid(() => getTsconfig(from));
+  return (nearest?.config.references ?? []).flatMap((reference) => {
+    const target = resolve(dirname(nearest!.path), reference.path);
+    const file = target.endsWith('.json') ? target : join(target, 'tsconfig.json');
+    const matcher = unlessInvalid(() =>
+      createPathsMatcher({ path: file, config: parseTsconfig(file) }),
+    );
+    return matcher?.(path) ?? [];
+  });
+}
+
+/** Undefined if a tsconfig.json can't be read, as when it extends a file that Nuxt or SvelteKit hasn't generated yet. */
+function unlessInvalid<Result>(read: () => Result): Result | undefined {
   try {
-    const nearest = getTsconfig(from);
-    return (nearest?.config.references ?? []).flatMap((reference) => {
-      const target = resolve(dirname(nearest!.path), reference.path);
-      const file = target.endsWith('.json') ? target : join(target, 'tsconfig.json');
-      if (!existsSync(file)) return [];
-      return createPathsMatcher({ path: file, config: parseTsconfig(file) })?.(path) ?? [];
-    });
+    return read();
   } catch {
-    // The file that a tsconfig.json extends is missing until Nuxt or SvelteKit has generated it.
-    return [];
+    return undefined;
   }
 }
 

@@ -20,6 +20,7 @@ import {
 import { declaresTypes } from '../../check/machine/declared-types.ts';
 import { protocolWithTypes } from '../../check/machine/protocol-of-machine.ts';
 import type { LoadedPart } from './partial-load.ts';
+import { readTextFile } from '../read-text-file.ts';
 import { writeOut } from '../terminal.ts';
 
 /** Whether it is the name of a bundled spec, or the path of a file with the name of an export. */
@@ -311,7 +312,7 @@ async function importJson(path: string): Promise<Exports> {
   const { machineFromJson, missingInJson } =
     await import('../../check/machine/machine-from-json.ts');
   try {
-    const json = parseLenientJson(decodeText(readFileSync(path)));
+    const json = parseLenientJson(readTextFile(path));
     const machine = machineFromJson(json);
     const missing = machine && missingInJson(json);
     if (missing !== undefined) {

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, matchesGlob, resolve, sep } from 'node:path';
+import { dirname, join, matchesGlob, resolve, sep } from 'node:path';
 import { FaultlineError } from '../../base/errors.ts';
 import { decodeText } from '../../report/decode-text.ts';
 import type { CommandInput } from '../options/options.ts';
@@ -40,10 +40,12 @@ export function sourceFiles(argument: string): SourceFiles {
   const fixed = existsSync(argument) ? parts.length : parts.findIndex((one) => wildcard.test(one));
   // Without its slash, `C:` would be the current folder of that drive.
   const folder = fixed === 0 ? '.' : `${parts.slice(0, fixed).join('/')}/`;
-  const glob = parts.slice(fixed).filter(Boolean).join('/');
+  // Brackets are plain text, because routers name folders such as `[id]`.
+  const glob = parts.slice(fixed).filter(Boolean).join('/').replaceAll('[', '[[]');
   const top = join(resolve(folder), sep);
   // A glob that matches a folder also matches the files in it.
-  const matches = (path: string) => matchesGlob(path, glob) || matchesGlob(path, `${glob}/**`);
+  const matches = (path: string): boolean =>
+    path !== '.' && (matchesGlob(path, glob) || matches(dirname(path)));
   const covers = (path: string) =>
     path.startsWith(top) && (glob === '' || matches(path.slice(top.length)));
   const isWanted = (path: string) =>

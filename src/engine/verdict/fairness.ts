@@ -35,7 +35,7 @@ export interface ProcessFairness {
 
 /**
  * Splits the fairness assumptions of a property by process, and adds an assumption for healing if
- * partitions must heal, and for replicas that lag.
+ * partitions must heal, and for ready-made servers that recover.
  *
  * @throws FaultlineError `FL303` for a process that the model doesn't have, or a message or event
  * that no chart receives.
@@ -46,7 +46,7 @@ export function fairnessByProcess(
 ): readonly ProcessFairness[] {
   const ids = model.processes.map(({ id }) => id);
   const repairs = model.faults.partition?.mustHeal === true ? (['heal'] as const) : [];
-  const all = [...withFairRepairs(fairness, repairs), ...fairReplication(model, fairness)];
+  const all = [...withFairRepairs(fairness, repairs), ...fairRecoveries(model, fairness)];
   return all.flatMap(({ kind, of }): readonly ProcessFairness[] => {
     // Ticks are strongly fair, because a real clock doesn't allow endless pauses or crashes within
     // one instant.
@@ -90,13 +90,17 @@ export function fairnessByProcess(
   });
 }
 
-/** The replicas of a ready-made server eventually catch up. That step is an answer, which the user hasn't written. */
-function fairReplication(model: Model, fairness: readonly Fairness[]): readonly Fairness[] {
-  const isAssumed = fairness.some(({ of }) => of.kind === 'answer' && Object.keys(of).length === 1);
-  if (isAssumed || fairness.length === 0) return [];
-  return model.processes.flatMap(({ id, server }) =>
-    server?.withLag === undefined ? [] : weak({ kind: 'answer', process: id }),
-  );
+/** A ready-made server eventually ends a lag or a failover. The user hasn't written these steps, and can't know them. */
+function fairRecoveries(model: Model, fairness: readonly Fairness[]): readonly Fairness[] {
+  if (fairness.length === 0) return [];
+  const isMissing = (kind: ActionClass['kind']) =>
+    !fairness.some(({ of }) => of.kind === kind && Object.keys(of).length === 1);
+  return model.processes.flatMap(({ id: process, server }) => [
+    ...(server?.withLag && isMissing('answer') ? [weak({ kind: 'answer', process })] : []),
+    ...(server?.recoversByTimers && isMissing('timeout')
+      ? [weak({ kind: 'timeout', process })]
+      : []),
+  ]);
 }
 
 function requireProcess(ids: readonly string[], process: string | undefined): void {

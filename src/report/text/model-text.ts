@@ -133,9 +133,17 @@ export function failureTexts(model: Model): readonly string[] {
   const faults: Faults = breaksConnections
     ? { ...model.faults, partition: { ...partition, messages: 'dropped' } }
     : model.faults;
-  const servers = model.processes.filter(({ server }) => server?.isOrdered).map(({ id }) => id);
+  const servers = Map.groupBy(
+    model.processes.filter(({ server }) => server?.isOrdered),
+    ({ server }) => server?.overtakes !== undefined,
+  );
   return [
-    ...(servers.length === 0 ? [] : [`Connections to ${servers.join(', ')} keep their order.`]),
+    ...[...servers].map(([isConcurrent, processes]) => {
+      const ids = processes.map(({ id }) => id).join(', ');
+      return isConcurrent
+        ? `Concurrent calls to ${ids} can overtake each other.`
+        : `Connections to ${ids} keep their order.`;
+    }),
     ...Object.values(faultTexts).flatMap((textsOf) => textsOf(faults)),
     ...(total === undefined ? [] : [`At most ${counted(total, 'fault')} in total.`]),
     ...timeTexts(model),
