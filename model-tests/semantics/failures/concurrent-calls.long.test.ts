@@ -2,6 +2,7 @@
 import {
   checkSync,
   checkText,
+  plainPalette,
   weak,
   defineProtocol,
   role,
@@ -68,7 +69,13 @@ describe.each(servers)('A call to $name', ({ make, write, read, valueIn }) => {
   });
 
   it('is described as concurrent in the result', () => {
-    const textOf = (server: Role) => checkText(checkSync(hasty(server)), { verbose: true });
+    const textOf = (server: Role) =>
+      checkText(checkSync(hasty(server)), {
+        columns: 120,
+        unicode: true,
+        palette: plainPalette,
+        verbose: true,
+      });
     expect(textOf(make())).toContain('Concurrent calls to server can overtake each other.');
     expect(textOf(make(true))).toContain('Connections to server keep their order.');
   });
