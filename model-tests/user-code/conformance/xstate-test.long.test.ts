@@ -47,7 +47,7 @@ describe.each(roles)(
         (one) => one.declaration.role === role,
       )!;
       expect(graph.isComplete).toBe(true);
-      expect(await driveShortestPaths(graph, correct)).toBe(graph.arrows.length);
+      expect(await driveShortestPaths(graph, correct)).toBe(graph.edges.length);
       await expect(driveShortestPaths(graph, broken)).rejects.toThrow(difference);
     });
   },
@@ -94,16 +94,16 @@ function implement<Bug extends string>(
  * @returns How many distinct steps were tested.
  */
 async function driveShortestPaths(
-  { declaration, arrows }: LocalStepGraph,
+  { declaration, edges }: LocalStepGraph,
   implementation: () => Implementation,
 ): Promise<number> {
-  const events = arrows.map((_, index) => ({ type: 'step' as const, index }));
+  const events = edges.map((_, index) => ({ type: 'step' as const, index }));
   // The state of the model is the index of the last step, so paths to all states cover all steps.
   const logic = fromTransition((_, { index }: (typeof events)[number]) => index, -1);
   const model = new TestModel(logic, {
     events: ({ context }) => {
-      const place = arrows[context]?.to ?? 0;
-      return events.filter(({ index }) => arrows[index]!.from === place);
+      const place = edges[context]?.to ?? 0;
+      return events.filter(({ index }) => edges[index]!.from === place);
     },
   });
   const scope = new TestScope();
@@ -112,7 +112,7 @@ async function driveShortestPaths(
   const tested = new Set<number>();
   for (const path of model.getShortestPaths()) {
     await path.test({
-      events: { step: ({ state }) => subject.take(arrows[state.context]!.step) },
+      events: { step: ({ state }) => subject.take(edges[state.context]!.step) },
       states: {
         '*': ({ context }) => {
           if (context !== -1) tested.add(context);

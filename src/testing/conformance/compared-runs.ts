@@ -29,16 +29,16 @@ import type { LocalStep } from '../../engine/statechart/local-step.ts';
 
 /** A run ends after this many steps in a row that change nothing. */
 export const idleStepsMax = 20;
-/** The tables of steps are discarded when they have this many, to limit memory. */
+/** The cached local steps are discarded when there are more than this many, to limit memory. */
 const localStepsMax = 200_000;
 
-/** A run that is being taken. */
+/** A random run in progress. */
 export interface OpenRun extends ProtocolRun {
   readonly steps: RunStep[];
   readonly swarm: Swarm;
-  /** The steps from its last state, once they are known. */
+  /** The steps that are enabled in the run's last state. Undefined until they are computed. */
   enabled: readonly RunStep[] | undefined;
-  /** How many of its last steps changed nothing. */
+  /** The number of consecutive steps at the end of the run that changed nothing. */
   idleCount: number;
 }
 
@@ -46,11 +46,11 @@ export interface OpenRun extends ProtocolRun {
 interface Expectation {
   readonly process: ProcessTable;
   readonly expected: ExpectedStep;
-  /** Undefined for a crash. */
+  /** The chart's step. Undefined for a crash. */
   readonly step: LocalStep | undefined;
 }
 
-/** A run whose last step differs. */
+/** A run in whose last step an implementation differs from its chart. */
 interface Difference {
   readonly run: ProtocolRun;
   readonly expectation: Expectation;
@@ -65,7 +65,7 @@ interface TestSettings {
 
 /** Takes runs in the charts and in the implementations. */
 export class ConformanceRunner {
-  /** The shortest run so far that differs. */
+  /** The shortest run so far in which an implementation differs from its chart. */
   difference: Difference | undefined;
   violation: { readonly property: string; readonly trace: Trace } | undefined;
   /** The number of runs that have passed. */
@@ -75,7 +75,7 @@ export class ConformanceRunner {
   readonly #settings: TestSettings;
   /** The properties that no run has judged. */
   readonly #open: Set<string>;
-  /** The implemented processes that an invoked actor could have answered. */
+  /** The processes under test that could have received a result from an invoked actor. */
   readonly #answered = new Set<ProcessId>();
   readonly #counts = { steps: 0, restarts: 0 };
   #chosen: ChosenRuns;
@@ -103,7 +103,7 @@ export class ConformanceRunner {
   /**
    * Takes one run, and evaluates the properties along it.
    *
-   * @throws If it fails. `difference` or `violation` then says how, unless the error is one of the spec.
+   * @throws If the run fails. `difference` or `violation` then has the details, unless the spec itself has an error.
    */
   async run(seed: number, takeSteps: (run: OpenRun) => Promise<void>): Promise<void> {
     if (this.#chosen.system.localSteps > localStepsMax)
@@ -131,7 +131,7 @@ export class ConformanceRunner {
     this.runCount += 1;
   }
 
-  /** Takes the step that comes first in a random order. */
+  /** Takes one enabled step in the charts and the implementation. The random number `order` selects the step. */
   async advance(run: OpenRun, order: number): Promise<void> {
     if (this.#test.isLate) await this.#test.yield();
     const step = this.#choose(run, order);
@@ -204,7 +204,10 @@ export class ConformanceRunner {
     }
   }
 
-  /** Finds the first violation along a run. The implementations have done the same as the charts, which are judged. */
+  /**
+   * Finds the first property violation along a run. Properties are evaluated on the charts, since the implementations
+   * have behaved the same.
+   */
   #evaluate({ initial, steps }: ProtocolRun): FoundInRun | undefined {
     const ids = steps.flatMap(({ id }) => id ?? []).values();
     const chosen = this.#chosen;
@@ -226,14 +229,13 @@ export class ConformanceRunner {
   }
 
   /**
-   * Shortens `difference`.
-   *
-   * @returns Whether its steps fail again when they are repeated.
+   * Shrinks the run in `difference`.
+   * @returns Whether the shrunk run fails again when it is repeated.
    */
   async shrink(): Promise<boolean> {
     const attempt = async (run: ProtocolRun) => {
       const best = this.difference!;
-      // A failed `look` may leave something behind, such as messages that it didn't collect, and fail the next start.
+      // Try twice: a failed `look` may leave state behind, such as uncollected messages, which fails the next start.
       for (let tries = 2; tries > 0; tries -= 1) {
         await this.#repeat(run);
         if (this.difference === best) return undefined;
@@ -256,7 +258,7 @@ export class ConformanceRunner {
     }).catch(() => this.#test.yield());
   }
 
-  /** `difference`, with only the steps of the process that differs. */
+  /** The failing run, reduced to the steps of the process that differs from its chart. */
   get failure(): ProcessFailure {
     const { run, expectation, error } = this.difference!;
     const enumerator = this.#enumerator;
@@ -268,9 +270,8 @@ export class ConformanceRunner {
   }
 
   /**
-   * The error that shows `difference`.
-   *
-   * @param found - How it was found, and how to repeat it.
+   * Creates the error that reports the failing run.
+   * @param found - Says how the failure was found, and how to repeat it.
    */
   report(found: string): ConformanceError {
     const { run, expectation, error } = this.difference!;
@@ -323,8 +324,8 @@ export class ConformanceRunner {
 }
 
 /**
- * Adds the messages that a step sends without changing the network, such as a repetition of one that is still in flight.
- * An implementation has to send them, too.
+ * Adds to a trace the sends that didn't change the network, such as resending a message that is still in flight. An
+ * implementation has to send those messages, too.
  */
 function withEverySend(trace: Trace, taken: readonly RunStep[]): Trace {
   const steps = trace.steps.map((step, at) => {
@@ -355,7 +356,7 @@ export function describeDifference(
   return `In "${protocol.id}", ${id} differs from its chart ${where}:\n${reason.trimEnd()}`;
 }
 
-/** How the implemented processes get into an initial state. */
+/** The steps that bring each process under test into a given initial state: a start, and possibly a crash. */
 export function expectStart(enumerator: StepEnumerator, slots: Int32Array): readonly Expectation[] {
   return enumerator.system.stateSlots.processes.flatMap((process, slot) => {
     if (!enumerator.isTested(process)) return [];
@@ -381,7 +382,7 @@ export function expectStart(enumerator: StepEnumerator, slots: Int32Array): read
   });
 }
 
-/** What a step is to an implemented process. Undefined if none notices it. */
+/** What an implementation must do in a step of a run. Undefined if the step involves no process under test. */
 export function expectStep(
   enumerator: StepEnumerator,
   { action, process, local, step }: RunStep,
@@ -398,7 +399,7 @@ export function expectStep(
   return { process, step, expected: expectedStepOf(process, occasion, step) };
 }
 
-/** Whether a run is a part of a failing one that ends before the failure. */
+/** Whether a run is a proper prefix of a failing run. These steps have passed before. */
 function hasPassed({ steps }: ProtocolRun, failing: ProtocolRun): boolean {
   return (
     steps.length < failing.steps.length && steps.every((step, at) => step === failing.steps[at])

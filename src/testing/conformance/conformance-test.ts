@@ -10,7 +10,7 @@ import { DrivenProcess, type AnyImplement } from './driven-process.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { TestScope } from './test-scope.ts';
 
-/** The steps of one process, of which the last differs from its chart. */
+/** A failing sequence of one process's steps. In the last step, the implementation differs from its chart. */
 export interface ProcessFailure {
   readonly declaration: ProcessDeclaration;
   readonly steps: readonly ExpectedStep[];
@@ -22,13 +22,15 @@ interface TestSubject {
   readonly implementation?: AnyImplement | undefined;
 }
 
-/** The implementations of one test, and what it has tried on them. */
+/**
+ * The state of one conformance test: the implementations, and the transitions and faults that have been tried on them.
+ */
 export class ConformanceTest {
   /** The model that the user has chosen. */
   readonly model: Model;
   readonly role: string | undefined;
   readonly driven: DrivenProcess[] = [];
-  /** How far the test is, as a sentence; or the failure that is being shrunk. */
+  /** What to report if the test times out now: a sentence on its progress, or the failure that is being shrunk. */
   progress: () => string | Error = () => 'The test has taken no step yet.';
   readonly #implementation: AnyImplement | undefined;
   readonly #timeout = currentTimeout();
@@ -41,7 +43,9 @@ export class ConformanceTest {
   readonly #timeoutAt = realNow() + (this.#timeout?.leftMs ?? Infinity);
   #extrasEndAt: number | undefined;
 
-  /** Runs a test, and then switches off all that it has switched on. It fails shortly before the test runner's timeout. */
+  /**
+   * Runs a test, and then removes its hooks and restores the globals. Fails shortly before the test runner's timeout.
+   */
   static async run<Result>(
     model: Model,
     subject: TestSubject,
@@ -70,13 +74,16 @@ export class ConformanceTest {
     this.#implementation = implementation;
   }
 
-  /** Whether a process is implemented. */
+  /** Whether a process has an implementation under test. */
   readonly isTested = ({ role }: Pick<ProcessDeclaration, 'role'>): boolean =>
     role === (this.role ?? role);
 
-  /** The implementation of a process of any size. */
+  /**
+   * The implementation of a process, created on first use. Models of different sizes share it if they have the same
+   * chart.
+   */
   drive(declaration: ProcessDeclaration): DrivenProcess {
-    // A live actor also depends on the stimuli of its size.
+    // The default implementation, a live actor, also depends on the stimuli, which vary with the model's size.
     const key = this.#implementation === undefined ? declaration : declaration.chart;
     const byId = this.#byChart.getOrInsertComputed(key, () => new Map<string, DrivenProcess>());
     return byId.getOrInsertComputed(declaration.id, () => {
@@ -101,7 +108,10 @@ export class ConformanceTest {
     if (this.#scope.isClosed) throw new Error('The test has timed out.');
   }
 
-  /** Takes the steps of one process from its start, until one differs. */
+  /**
+   * Runs a sequence of steps in the implementation of one process. Returns the failure if a step differs from the
+   * chart.
+   */
   async follow(
     declaration: ProcessDeclaration,
     steps: readonly ExpectedStep[],
@@ -125,7 +135,10 @@ export class ConformanceTest {
     }
   }
 
-  /** Like {@link follow}, after a failure. A failed `look` may leave something behind, such as messages, and fail the next start. */
+  /**
+   * Like {@link follow}, but tries again if the start fails. After a failure, `look` may have left state behind, such
+   * as uncollected messages.
+   */
   async followAgain(
     declaration: ProcessDeclaration,
     steps: readonly ExpectedStep[],
@@ -135,8 +148,8 @@ export class ConformanceTest {
   }
 
   /**
-   * Whether there is time for more than the steps of the model. Such extras may take a third of the time that those
-   * steps have left, so they don't make a test time out that has slow code, or more to do.
+   * Whether there is time for optional tests, such as local walks. They get a third of the time that is left after the
+   * required steps, so they don't make a slow test time out.
    */
   hasTimeFor(extras: string): boolean {
     this.#extrasEndAt ??= realNow() + (this.#timeoutAt - realNow()) / 3;
@@ -145,13 +158,16 @@ export class ConformanceTest {
     return false;
   }
 
-  /** Notes the transitions of a step that an implementation takes. */
+  /** Records the transitions of a step as covered. */
   noteStep({ role }: Pick<ProcessDeclaration, 'role'>, { visited }: LocalStep): void {
     const taken = this.#taken.getOrInsertComputed(role, () => new Set<string>());
     for (const { kind, name } of visited) if (kind === 'transition') taken.add(name);
   }
 
-  /** Notes an action, if it is a fault. A fault of a process counts only if that process is implemented. */
+  /**
+   * Records a fault as tried, and ignores other actions. A fault of a process counts only if that process is under
+   * test.
+   */
   noteAction(action: Action): void {
     const kind = faultOf(action) ?? (action.kind === 'restart' ? 'restart' : undefined);
     if (kind === undefined || this.#tried.has(kind)) return;
@@ -196,7 +212,7 @@ export class ConformanceTest {
   }
 }
 
-/** Tells that a failure needs more than the model allows. */
+/** The paragraph that tells the user that a failure needs faults that the model doesn't declare. */
 export function describeUndeclared(faults: Iterable<string>): string {
   return `This failure needs a fault that the model doesn't declare: ${[...faults].join('; ')}. If your system rules that out, add the option { localWalks: false }.`;
 }

@@ -7,25 +7,28 @@ import { mixBits } from '../../base/random.ts';
 import { describeUnseenCrash } from './driven-process.ts';
 import {
   expectedStepOf,
-  type Arrow,
+  type StepEdge,
   type ExpectedStep,
   type LocalStepGraph,
 } from './local-steps.ts';
-import { findRestarts, LoneChart } from './lone-chart.ts';
+import { findRestarts, StandaloneChart } from './standalone-chart.ts';
 
 /** A path that goes on after a transition, to show whether the transition has led to the right state. */
 export interface Continuation {
   readonly steps: readonly ExpectedStep[];
-  /** The steps of the chart after a restart that the model doesn't have. Otherwise empty. */
+  /** The chart's steps after a restart that the model doesn't declare. Empty if the path has no such restart. */
   readonly undeclared: readonly LocalStep[];
-  /** With such a restart, the path that the model must have: the steps before the crash, and the one that the crash delays. */
+  /**
+   * For a path with an undeclared restart: the steps that must be possible in the model. These are the steps before the
+   * crash, and the step that the crash delays.
+   */
   readonly premise?: readonly ExpectedStep[];
 }
 
-/** The most steps without a change that a continuation takes in one state. */
+/** The most self-loops (steps that change nothing) that a continuation takes in one state. */
 const loopsMax = 8;
-/** How many states are searched for the nearest output, and how many are told apart by the way to theirs. */
-const placesMax = 200;
+/** The most local states to search for the nearest output, and to compute distinguishing paths for. */
+const nodesMax = 200;
 
 /**
  * Continues each transition of a process with each step that can follow it, directly and after a crash and a restart. Then
@@ -40,47 +43,50 @@ const placesMax = 200;
 export class Continuations {
   readonly #graph: LocalStepGraph;
   readonly #model: Model;
-  readonly #leaving: ReadonlyMap<number, readonly Arrow[]>;
+  readonly #leaving: ReadonlyMap<number, readonly StepEdge[]>;
   readonly #tree: Tree;
-  readonly #sequels = new Map<number, readonly (readonly Arrow[])[]>();
-  /** The distinct ways from states to their nearest output. */
-  readonly #telltales: readonly (readonly Arrow[])[];
-  readonly #toOutput = new Map<number, readonly Arrow[]>();
-  /** Present if the process restarts although the model doesn't say so. */
-  readonly #lone: LoneChart | undefined;
+  readonly #suffixes = new Map<number, readonly (readonly StepEdge[])[]>();
+  /**
+   * The distinct shortest paths from a local state to an output. Replaying them shows which state an implementation is
+   * in.
+   */
+  readonly #distinguishingPaths: readonly (readonly StepEdge[])[];
+  readonly #toOutput = new Map<number, readonly StepEdge[]>();
+  /** Computes the steps after a restart. Only set if the process has durable data but the model never restarts it. */
+  readonly #standalone: StandaloneChart | undefined;
 
   /** @param mayLeaveModel - Whether a process with durable data restarts even if the model has no crashes. */
   constructor(graph: LocalStepGraph, model: Model, mayLeaveModel: boolean) {
-    const { arrows, ignored, declaration } = graph;
-    // Steps that emit something tell most, so they come first.
-    const rank = ({ from, to, step }: Arrow) =>
+    const { edges, ignored, declaration } = graph;
+    // Steps that emit events reveal the most about the state, so they come first.
+    const rank = ({ from, to, step }: StepEdge) =>
       2 * Number(step.emitted.length === 0) + Number(from === to);
     this.#graph = graph;
     this.#model = model;
     this.#leaving = Map.groupBy(
-      [...arrows, ...ignored].sort((one, other) => rank(one) - rank(other)),
+      [...edges, ...ignored].sort((one, other) => rank(one) - rank(other)),
       ({ from }) => from,
     );
-    this.#tree = searchTree(0, (place) => this.#leaving.get(place) ?? [], Infinity);
-    const ways = [...this.#tree.keys()].slice(0, placesMax).map((place) => this.#findOutput(place));
-    this.#telltales = [
+    this.#tree = searchTree(0, (node) => this.#leaving.get(node) ?? [], Infinity);
+    const ways = [...this.#tree.keys()].slice(0, nodesMax).map((node) => this.#findOutput(node));
+    this.#distinguishingPaths = [
       ...new Map(ways.map((way) => [way.map(({ step }) => step.label).join(), way])).values(),
     ];
     const isImplied = mayLeaveModel && findRestarts(model, declaration) === 'implied';
-    this.#lone = isImplied ? new LoneChart(declaration) : undefined;
+    this.#standalone = isImplied ? new StandaloneChart(declaration) : undefined;
   }
 
   /** Lists the first continuation of every transition, then the second, and so on. */
   *[Symbol.iterator](): Generator<Continuation> {
-    let open = this.#graph.arrows
-      .filter((arrow) => this.#tree.has(arrow.from) && arrow.from !== arrow.to && !isCrash(arrow))
-      // If the test stops early, deep transitions have had their share.
-      .map((arrow, at) => ({ arrow, rank: mixBits(at) }))
+    let open = this.#graph.edges
+      .filter((edge) => this.#tree.has(edge.from) && edge.from !== edge.to && !isCrash(edge))
+      // Shuffle, so that transitions far from the start are also tested if the test stops early.
+      .map((edge, at) => ({ edge, rank: mixBits(at) }))
       .sort((one, other) => one.rank - other.rank);
     for (let round = 0; open.length > 0; round += 1) {
       const next = [];
       for (const item of open) {
-        const found = this.#continue([...wayIn(this.#tree, item.arrow.from), item.arrow], round);
+        const found = this.#continue([...pathIn(this.#tree, item.edge.from), item.edge], round);
         if (found.length > 0) next.push(item);
         yield* found;
       }
@@ -88,83 +94,96 @@ export class Continuations {
     }
   }
 
-  #continue(path: readonly Arrow[], round: number): readonly Continuation[] {
+  #continue(path: readonly StepEdge[], round: number): readonly Continuation[] {
     const last = path.at(-1)!;
     const restart = this.#findRestart(last);
     const found = [path, ...(restart ? [[...path, ...restart]] : [])].flatMap(
-      (stem): Continuation[] => {
-        const sequel = this.#listSequels(stem.at(-1)!.to)[round];
-        return sequel ? [{ steps: this.#reveal([...stem, ...sequel], round), undeclared: [] }] : [];
+      (prefix): Continuation[] => {
+        const suffix = this.#listSuffixes(prefix.at(-1)!.to)[round];
+        return suffix
+          ? [{ steps: this.#reveal([...prefix, ...suffix], round), undeclared: [] }]
+          : [];
       },
     );
     const exit = this.#listExits(last.to)[round];
-    return this.#lone && (exit || round === 0) ? [...found, this.#restartAlone(path, exit)] : found;
+    return this.#standalone && (exit || round === 0)
+      ? [...found, this.#restartAlone(path, exit)]
+      : found;
   }
 
-  /** Each step from a place, and then the telltales whose events can arrive there. */
-  #listSequels(place: number): readonly (readonly Arrow[])[] {
-    const follow = (way: readonly Arrow[]) => {
-      const own: Arrow[] = [];
+  /**
+   * The paths to append at a node: each single outgoing edge, and then each distinguishing path that can be followed
+   * from there.
+   */
+  #listSuffixes(node: number): readonly (readonly StepEdge[])[] {
+    const follow = (way: readonly StepEdge[]) => {
+      const own: StepEdge[] = [];
       for (const { step } of way) {
         const like = this.#leaving
-          .get(own.at(-1)?.to ?? place)
-          ?.find((arrow) => arrow.step.label === step.label);
+          .get(own.at(-1)?.to ?? node)
+          ?.find((edge) => edge.step.label === step.label);
         if (like === undefined) return [];
         own.push(like);
       }
       return own.length > 1 ? [own] : [];
     };
-    return this.#sequels.getOrInsertComputed(place, () => {
-      const exits = this.#listExits(place).map((exit) => [exit]);
-      return exits.length === 0 ? [[]] : [...exits, ...this.#telltales.flatMap(follow)];
+    return this.#suffixes.getOrInsertComputed(node, () => {
+      const exits = this.#listExits(node).map((exit) => [exit]);
+      return exits.length === 0 ? [[]] : [...exits, ...this.#distinguishingPaths.flatMap(follow)];
     });
   }
 
-  #listExits(place: number): readonly Arrow[] {
-    return this.#leaving.get(place)?.filter((arrow) => !isCrash(arrow)) ?? [];
+  #listExits(node: number): readonly StepEdge[] {
+    return this.#leaving.get(node)?.filter((edge) => !isCrash(edge)) ?? [];
   }
 
-  /** A crash between two steps, and a restart with the durable data. */
-  #findRestart({ to, step }: Arrow): readonly Arrow[] | undefined {
+  /**
+   * The two edges that crash the process after the given edge and restart it with its durable data, if the model has
+   * them.
+   */
+  #findRestart({ to, step }: StepEdge): readonly StepEdge[] | undefined {
     const durable = durablePart(
       step.state!.context as Record<string, unknown>,
       this.#graph.declaration.durable,
     );
     for (const crash of this.#leaving.get(to)?.filter(isCrash) ?? []) {
-      const restart = this.#listExits(crash.to).find((arrow) =>
-        isAlike(inputOf(arrow)?.recovered, durable),
+      const restart = this.#listExits(crash.to).find((edge) =>
+        isAlike(inputOf(edge)?.recovered, durable),
       );
       if (restart !== undefined) return [crash, restart];
     }
     return undefined;
   }
 
-  #reveal(path: readonly Arrow[], round: number): readonly ExpectedStep[] {
+  #reveal(path: readonly StepEdge[], round: number): readonly ExpectedStep[] {
     const { to } = path.at(-1)!;
-    const loops = this.#listExits(to).filter((arrow) => arrow.to === to);
+    const loops = this.#listExits(to).filter((edge) => edge.to === to);
     const first = loops.length > loopsMax ? (round * loopsMax) % loops.length : 0;
     return [...path, ...loops.slice(first, first + loopsMax), ...this.#findOutput(to)].map(
       ({ step }) => step,
     );
   }
 
-  /** A shortest way that leaves a place, and ends with an output. Empty if none is near. */
-  #findOutput(start: number): readonly Arrow[] {
+  /** A shortest path that leaves a node and ends with a step that emits an event. Empty if no such step is near. */
+  #findOutput(start: number): readonly StepEdge[] {
     return this.#toOutput.getOrInsertComputed(start, () => {
-      const tree = searchTree(start, (place) => this.#listExits(place), placesMax);
-      for (const place of tree.keys()) {
-        const output = this.#listExits(place).find(
+      const tree = searchTree(start, (node) => this.#listExits(node), nodesMax);
+      for (const node of tree.keys()) {
+        const output = this.#listExits(node).find(
           ({ from, to, step }) => (from !== start || to !== start) && step.emitted.length > 0,
         );
-        if (output !== undefined) return [...wayIn(tree, place), output];
+        if (output !== undefined) return [...pathIn(tree, node), output];
       }
       return [];
     });
   }
 
-  /** The model doesn't know what can arrive after this restart, except for stimuli, and a message that was in flight before it. */
-  #restartAlone(path: readonly Arrow[], exit: Arrow | undefined): Continuation {
-    const chart = this.#lone!;
+  /**
+   * Continues a path with a crash and a restart that the model doesn't have. Afterwards the process gets only stimuli,
+   * and at most one message that was in flight before the crash.
+   */
+  #restartAlone(path: readonly StepEdge[], exit: StepEdge | undefined): Continuation {
+    const chart = this.#standalone!;
     const { id: process } = chart.declaration;
     const { state } = path.at(-1)!.step;
     const { now } = (exit ?? path.at(-1)!).step;
@@ -205,33 +224,32 @@ export class Continuations {
   }
 }
 
-/** Places, the nearest first, each with the last arrow of a shortest way to it. */
-type Tree = ReadonlyMap<number, Arrow | undefined>;
+/** A breadth-first search tree: maps each node, nearest first, to the last edge of a shortest path to it. */
+type Tree = ReadonlyMap<number, StepEdge | undefined>;
 
 function searchTree(
   start: number,
-  listFrom: (place: number) => readonly Arrow[],
+  listFrom: (node: number) => readonly StepEdge[],
   sizeMax: number,
 ): Tree {
-  const tree = new Map<number, Arrow | undefined>([[start, undefined]]);
-  for (const place of tree.keys()) {
+  const tree = new Map<number, StepEdge | undefined>([[start, undefined]]);
+  for (const node of tree.keys()) {
     if (tree.size >= sizeMax) break;
-    for (const arrow of listFrom(place)) if (!tree.has(arrow.to)) tree.set(arrow.to, arrow);
+    for (const edge of listFrom(node)) if (!tree.has(edge.to)) tree.set(edge.to, edge);
   }
   return tree;
 }
 
-function wayIn(tree: Tree, place: number): readonly Arrow[] {
-  const way: Arrow[] = [];
-  for (let arrow = tree.get(place); arrow !== undefined; arrow = tree.get(arrow.from))
-    way.push(arrow);
+function pathIn(tree: Tree, node: number): readonly StepEdge[] {
+  const way: StepEdge[] = [];
+  for (let edge = tree.get(node); edge !== undefined; edge = tree.get(edge.from)) way.push(edge);
   return way.reverse();
 }
 
-function isCrash({ step }: Arrow): boolean {
+function isCrash({ step }: StepEdge): boolean {
   return step.cause.kind === 'crash';
 }
 
-function inputOf({ step: { cause } }: Arrow): { readonly recovered?: unknown } | undefined {
+function inputOf({ step: { cause } }: StepEdge): { readonly recovered?: unknown } | undefined {
   return cause.kind === 'start' ? (cause.input as object | undefined) : undefined;
 }

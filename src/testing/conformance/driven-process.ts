@@ -19,11 +19,13 @@ import type { TestScope } from './test-scope.ts';
 export class DrivenProcess {
   readonly role: string;
   readonly handlers: Handlers;
-  /** Whether the chart has started a timer, and the implementation can't tell its own. */
+  /**
+   * Whether the chart has started a timer that couldn't be compared, because the implementation has no `runningTimers`.
+   */
   hasUncomparedTimers = false;
-  /** Whether its `start` has ever returned. */
+  /** Whether the implementation's `start` has ever returned. */
   hasStarted = false;
-  /** If present, it receives the names of the input's fields that the implementation reads. */
+  /** If set, collects the names of the input fields that the implementation reads. */
   readFields: Set<string> | undefined;
   readonly #implementation: Implementation;
   #state: ExpectedStep['state'];
@@ -51,8 +53,8 @@ export class DrivenProcess {
   }
 
   /**
-   * Takes a step in the implementation, and compares it with the chart. If the model has clocks, `Date` shows that of the
-   * process during the step.
+   * Takes a step in the implementation, and compares it with the chart. If the model has clocks, `Date` shows the
+   * process's clock during the step.
    *
    * @throws The error of the implementation, or an error about the timers.
    */
@@ -63,7 +65,7 @@ export class DrivenProcess {
     handlers.step = step;
     const restore = step.now === undefined ? undefined : handlers.scope.stopDate(step.now);
     try {
-      // Each `await` takes longer than a synchronous step.
+      // Await only real promises: an `await` costs more than a whole synchronous step.
       const applied = this.#apply(step);
       if (applied) await applied;
       restore?.();
@@ -89,7 +91,7 @@ export class DrivenProcess {
     const implementation = this.#implementation;
     const handlers = this.handlers;
     switch (cause.kind) {
-      // As from a disk or a socket, the data belongs to the implementation, which may change it.
+      // The implementation gets its own copy of the data and may change it, as if it came from a disk or a socket.
       case 'start': {
         const input = watchFields(copyData(cause.input), this.readFields);
         handlers.forget();
@@ -131,7 +133,7 @@ export class DrivenProcess {
 /** {@link Implement} for any chart. */
 export type AnyImplement = (process: ImplementedProcess) => object;
 
-/** A crash that the model doesn't have. `look` doesn't get it, because it may rely on every step having a state. */
+/** A crash that the model doesn't declare. It isn't passed to `look`, which may assume that every step has a state. */
 export function describeUnseenCrash(process: ProcessId): ExpectedStep {
   return { ...describeCrash(`crash ${process}`), cause: unseenCrash };
 }

@@ -53,7 +53,10 @@ export interface PathsOptions extends StepsOptions {
 export interface ConformanceOptions<Chart extends AnyChart = never> extends PathsOptions {
   /** Creates the implementation. Default: the chart itself, as a live actor. */
   readonly implementation?: Implement<Chart> | undefined;
-  /** False keeps the test within the model: a process with durable data then restarts only if the model lets it crash. */
+  /**
+   * If false, the test only uses faults that the model declares. By default, it also restarts processes that have
+   * durable data.
+   */
   readonly localWalks?: boolean | undefined;
 }
 
@@ -167,10 +170,10 @@ function countSteps(processes: readonly PlannedProcess[]): number {
   return processes.flatMap(({ paths }) => paths).reduce((sum, { steps }) => sum + steps.length, 0);
 }
 
-/** Continuations may take as many steps as the paths, and this many more. */
+/** Continuations may take as many steps as the covering paths, plus this many. */
 const continuedStepsMin = 6000;
 
-/** Returns how many it has taken. */
+/** Tests the paths that continue after each transition, as far as time allows. Returns the number of paths tested. */
 async function takeContinuations(
   test: ConformanceTest,
   processes: readonly PlannedProcess[],
@@ -203,15 +206,15 @@ async function takeContinuation(
 ): Promise<void> {
   const failure = await test.follow(declaration, steps);
   if (failure !== undefined) {
-    // The premise has neither the crash nor the restart.
+    // `premise` lacks the crash and the restart, so it is two steps behind the failing path.
     const at = possible.findImpossible(
       premise?.slice(0, Math.max(failure.steps.length - 2, premise.length - 1)) ?? failure.steps,
     );
     if (at !== undefined) {
       test.omissions.add('differences on continuations that no run of the model has');
-      // A failed `look` may leave something behind, which must not fail the next path.
+      // A failed `look` may leave state behind. Start the process once, so that this state doesn't fail the next path.
       await test.follow(declaration, steps.slice(0, 1));
-      // The rest may still be possible without a step that changes nothing.
+      // If the impossible step changes nothing, the path may be possible without it.
       if (premise !== undefined || !isAlike(steps[at]!.state, steps[at - 1]?.state)) return;
       return takeContinuation(
         test,
@@ -256,7 +259,10 @@ export async function processPaths(
 
 interface PlannedProcess extends ProcessPaths {
   readonly graph: LocalStepGraph;
-  /** Shorter paths that end like a given one, the shortest first. They probably fail like it. */
+  /**
+   * Shorter paths that end with the same steps as a failing path, shortest first. They are likely to fail in the same
+   * way.
+   */
   readonly shorter: (path: readonly ExpectedStep[]) => Iterable<PathTest>;
 }
 
@@ -316,25 +322,25 @@ async function planProcesses(
 }
 
 /** Whether a process only starts and crashes, without emitting anything or ignoring anything. */
-function isIdle({ arrows, ignored }: LocalStepGraph): boolean {
-  return [...arrows, ...ignored].every(
+function isIdle({ edges, ignored }: LocalStepGraph): boolean {
+  return [...edges, ...ignored].every(
     ({ step: { cause, emitted } }) =>
       (cause.kind === 'start' || cause.kind === 'crash') && emitted.length === 0,
   );
 }
 
 function pathsOf(
-  { declaration: { id, role, chart }, arrows, ignored }: LocalStepGraph,
+  { declaration: { id, role, chart }, edges, ignored }: LocalStepGraph,
   stepsMax: number,
   TestModel: TestModelClass,
   requireTime: () => void,
 ): Omit<PlannedProcess, 'graph'> {
-  const all = [...arrows, ...ignored];
+  const all = [...edges, ...ignored];
   const stepsOf = (path: readonly number[]) => path.map((index) => all[index]!.step);
   // A process remembers nothing across a start, except durable data.
   const isKept = (index: number) => !['start', 'crash'].includes(all[index]!.step.cause.kind);
-  const covering = coverSteps(arrows, 0, stepsMax, requireTime);
-  const paths = repeatSteps(all, covering, { isKept, loops: arrows.length }).map(stepsOf);
+  const covering = coverSteps(edges, 0, stepsMax, requireTime);
+  const paths = repeatSteps(all, covering, { isKept, loops: edges.length }).map(stepsOf);
   return {
     id,
     role,
@@ -342,7 +348,7 @@ function pathsOf(
     steps: new Set(covering.flat()).size,
     paths: pathTests(paths, TestModel, requireTime),
     *shorter(path) {
-      const indices = path.map((step) => all.findIndex((arrow) => arrow.step === step));
+      const indices = path.map((step) => all.findIndex((edge) => edge.step === step));
       for (const other of shortcuts(all, indices)) yield* pathTests([stepsOf(other)], TestModel);
     },
   };

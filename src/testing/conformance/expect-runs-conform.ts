@@ -54,13 +54,13 @@ export async function expectRunsConform<Chart extends AnyChart = never>(
   const model = withProbedHorizon(modelOf(protocol, options));
   requireRole(model, options.role);
   return ConformanceTest.run(model, options, async (test) => {
-    // The path of a further sample has the index of its kind after a colon.
+    // The `path` of a local walk or a larger run ends with a colon and an index into `further`.
     const [path, kind] = options.path?.split(/:(?=\d$)/) ?? [];
     const sizes = new Sizes(test, options);
     const walks = new LocalWalks(test, sizes, { runs, stepsMax, faultWeight });
     const larger = new LargerRuns(test, sizes, { stepsMax, faultWeight });
     const { localWalks = true } = options;
-    // One such run can cost as much as ten others. Local walks vary the size, too, and for much less.
+    // A run in a larger size can cost as much as ten normal runs. Local walks also vary the size, and are much cheaper.
     const largerShare = localWalks ? 0.02 : 0.2;
     const further = [
       { name: 'local walks', sampler: walks, count: localWalks ? runs : 0 },
@@ -137,7 +137,7 @@ async function takeRuns(
   return { seed, runs: numRuns, ...runner.summarize() };
 }
 
-/** Samples of one kind that follow the runs in the chosen size. */
+/** A batch of additional random tests, either local walks or runs in larger sizes, that follows the main runs. */
 interface Samples {
   readonly name: string;
   readonly kind: number;
@@ -220,7 +220,7 @@ async function checkRuns(
     );
   }
   const number = fc.noBias(fc.integer({ min: 0, max: 2 ** 31 - 1 }));
-  // Which steps are possible is known only during the run, so a command is a random order of them.
+  // The enabled steps are known only during the run, so a command is just a random number that selects one of them.
   const command = number.map((order): AsyncCommand<OpenRun, ConformanceRunner> => ({
     check: ({ idleCount }) => idleCount < idleStepsMax,
     run: (run, real) => real.advance(run, order),

@@ -8,33 +8,33 @@ import type { ServiceAnswer } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { currentHandler, Races, runHandler, type TestScope } from './test-scope.ts';
 
-/** A call of the implementation. */
+/** One call of an implementation's function, such as `receive`. */
 export interface Handler {
   readonly name: string;
   readonly owner: Handlers;
 }
 
-interface Question {
+interface PendingAnswer {
   readonly asked: string;
   readonly by: Handler | undefined;
   readonly resolve: (answer: ServiceAnswer) => void;
-  /** Whether a timer has fired since, so that the code may have given up on it. */
+  /** Whether a timer has fired since `answerFrom` was called, so the code may have stopped waiting for the answer. */
   isOverdue?: boolean;
 }
 
-/** A call that shows no sign of work for this long waits for a later step. It costs this time once in a test. */
+/** A call that is idle for this long is assumed to wait for a later step. A test spends this time only once. */
 const graceMs = 1000;
 /** A call that hasn't returned after this long gets a warning. If nothing else would end the test, the call fails. */
 const stallMs = 10_000;
-/** How often to look at work that doesn't report its end. */
+/** How often to poll asynchronous work that has no completion callback. */
 const pollMs = 10;
-/** Work that no call awaits, and that outlasts so many turns of the event loop, is a loop in the background. */
+/** Unawaited work that lasts more than this many turns of the event loop is treated as a background loop. */
 const turnsMax = 300;
 
 /**
- * Runs the functions of an implementation, and tells when a step is over: when only a later step can make the code go on.
- *
- * This only watches the code, which may use real sockets or the fake timers of the test. `adapt` also takes over its timers.
+ * Runs the functions of an implementation, and detects the end of each step: the moment when the code can't continue
+ * without another step. This class only observes the code, which may use real sockets or the test's fake timers. In
+ * contrast, `adapt` takes control of the code's timers.
  */
 export class Handlers {
   readonly scope: TestScope;
@@ -43,21 +43,29 @@ export class Handlers {
   readonly asked = new Set<string>();
   /** Whether the code has ever used a promise or a callback. If not, its steps needn't wait for Node's event loop. */
   isAsync = false;
-  /** The present step. */
+  /** The step that is being taken. */
   step: ExpectedStep | undefined;
   /** Set by `adapt`: whether the code has done nothing yet in a step in which the chart sends something or changes its timers. */
   isBehind: ((step: ExpectedStep) => Promise<boolean>) | undefined;
   readonly #running = new Set<Handler>();
   /** The running calls that wait for a later step without `answerFrom`. */
   readonly #suspended = new Set<Handler>();
-  /** The work that will soon end by itself, each with a test of whether it is still under way. */
+  /**
+   * Asynchronous work that will soon end by itself, such as a file read. Each maps to a function that says whether it
+   * is still running.
+   */
   readonly #work = new Map<object, () => boolean>();
-  /** The real timers that the code has started since the process has. */
+  /** The real timers that the code has started since the process last started. */
   #timers: NodeTimer[] = [];
-  #questions: Question[] = [];
-  /** The process whose message an `answerFrom` has taken in the present step, although the code may have given up on it. */
+  #pendingAnswers: PendingAnswer[] = [];
+  /**
+   * The sender of a message that an `answerFrom` call consumed in this step, although the code may have stopped waiting
+   * for it.
+   */
   #answeredBy: string | undefined;
-  /** Whether the code talks to something outside, which takes any time without a sign of work. */
+  /**
+   * Whether the code has external I/O, such as a socket. An external reply can take any time while the code looks idle.
+   */
   #isConnected = false;
   #hasBackgroundLoop = false;
   #failure: { readonly error: unknown } | undefined;
@@ -71,7 +79,7 @@ export class Handlers {
   readonly answerFrom = (asked: string): Promise<ServiceAnswer> =>
     new Promise((resolve) => {
       this.asked.add(asked);
-      this.#questions.push({ asked, by: currentHandler(), resolve });
+      this.#pendingAnswers.push({ asked, by: currentHandler(), resolve });
       this.#notify();
     });
 
@@ -92,13 +100,13 @@ export class Handlers {
     return this.#start(name, call) ? this.#settle(false) : undefined;
   }
 
-  /** Returns whether the call is still running. */
+  /** Starts a call of the implementation. Returns whether the call is still running. */
   #start(name: string, call: () => unknown): boolean {
     const handler = { name, owner: this };
     const returned = runHandler(handler, call);
     if (typeof (returned as Partial<Promise<void>> | undefined)?.then !== 'function') return false;
     const end = (failure?: { readonly error: unknown }) => {
-      // A call from before a crash is no part of the process that runs now.
+      // Ignore the failure of a call that began before a crash: it isn't part of the restarted process.
       if (this.#running.delete(handler)) this.#failure ??= failure;
       this.#suspended.delete(handler);
       this.#notify();
@@ -114,28 +122,29 @@ export class Handlers {
 
   /** Whether an `answerFrom` waits for a message. */
   awaits({ from }: EventData): boolean {
-    return this.#questions.some(({ asked }) => asked === from);
+    return this.#pendingAnswers.some(({ asked }) => asked === from);
   }
 
   /**
    * Passes a message to the oldest `answerFrom` that waits for it.
    *
-   * @param accepted - The step, if the chart reacts to the message. A call that the code has given up then passes it on.
-   * @returns False if all calls were given up, and the message has had no effect.
+   * @param accepted - The chart's step, if the chart reacts to the message. If the code has stopped waiting for one
+   * call, the message then goes to the next call.
+   * @returns False if the code had stopped waiting for all calls, so the message had no effect.
    */
   async answer(message: EventData, accepted: ExpectedStep | undefined): Promise<boolean> {
-    const open = this.#questions.filter(({ asked }) => asked === message.from);
+    const open = this.#pendingAnswers.filter(({ asked }) => asked === message.from);
     let isBehind = false;
-    for (const question of open) {
+    for (const pending of open) {
       const won = this.races.won;
       const isLoser = this.races.watch();
-      const { asked, isOverdue = false, resolve } = question;
-      this.#questions = this.#questions.filter((one) => one !== question);
+      const { asked, isOverdue = false, resolve } = pending;
+      this.#pendingAnswers = this.#pendingAnswers.filter((one) => one !== pending);
       resolve(message);
       await this.#settle(true);
       const hasLost = isLoser();
       const isDoubtful =
-        hasLost || (this.races.won === won && (isOverdue || question !== open.at(-1)));
+        hasLost || (this.races.won === won && (isOverdue || pending !== open.at(-1)));
       this.#answeredBy = accepted && isDoubtful ? asked : undefined;
       if (accepted === undefined || !isDoubtful) return true;
       isBehind = (isOverdue || hasLost) && (await this.isBehind?.(accepted)) === true;
@@ -144,21 +153,24 @@ export class Handlers {
     return !isBehind;
   }
 
-  /** Notes that a timer is about to fire. */
+  /** Marks all pending `answerFrom` calls as overdue, because a timer is about to fire. */
   noteTimeout(): void {
-    for (const question of this.#questions) question.isOverdue = true;
+    for (const pending of this.#pendingAnswers) pending.isOverdue = true;
   }
 
-  /** Forgets everything that runs: the process has crashed. */
+  /** Forgets all running calls, timers and pending requests, after a crash. */
   forget(): void {
     this.#running.clear();
     this.#suspended.clear();
     this.#timers = [];
-    this.#questions = [];
+    this.#pendingAnswers = [];
     this.#failure = undefined;
   }
 
-  /** Notes a new resource of the code. An async hook calls this, so it must not throw. */
+  /**
+   * Tracks an async resource, such as a timer or a socket, that the implementation has created. An async hook calls
+   * this, so it must not throw.
+   */
   adopt(type: string, resource: object): void {
     this.isAsync = true;
     if (type === 'PROMISE' || runningProgram() !== undefined) return;
@@ -182,7 +194,7 @@ export class Handlers {
   /** The calls that haven't returned, and aren't known to wait for a later step. */
   #listBusy(): readonly Handler[] {
     return [...this.#running].filter(
-      (one) => !this.#suspended.has(one) && this.#questions.every(({ by }) => by !== one),
+      (one) => !this.#suspended.has(one) && this.#pendingAnswers.every(({ by }) => by !== one),
     );
   }
 
@@ -199,7 +211,7 @@ export class Handlers {
     // Let every function continue until its next await.
     await nextTurn();
     if (isHosted) countOpenSteps(-1);
-    while (!this.scope.isClosed && this.#failure === undefined && this.#goesOn(wait)) {
+    while (!this.scope.isClosed && this.#failure === undefined && this.#shouldKeepWaiting(wait)) {
       let timer: NodeJS.Timeout | undefined;
       await new Promise<void>((resolve) => {
         this.#notify = resolve;
@@ -214,7 +226,7 @@ export class Handlers {
   }
 
   /** Whether to keep waiting for the end of a step. */
-  #goesOn(wait: Wait): boolean {
+  #shouldKeepWaiting(wait: Wait): boolean {
     const busy = this.#listBusy();
     const hasWork = this.#hasWork();
     if (busy.length === 0) {
@@ -242,13 +254,13 @@ export class Handlers {
 
   #awaitsLaterStep(idleMs: number): boolean {
     const { started = [], state } = this.step ?? {};
-    const isLikely = started.length + this.#questions.length > 0;
+    const isLikely = started.length + this.#pendingAnswers.length > 0;
     if (this.#isConnected || !(isLikely || Object.keys(state?.timers ?? {}).length > 0))
       return false;
     return idleMs >= (this.scope.hasWaitingCalls ? 0 : graceMs * (isLikely ? 1 : 4));
   }
 
-  /** Sentences about asynchronous code that may explain why the present step fails, or takes so long. */
+  /** Hints about the implementation's asynchronous code that may explain why the current step fails or is slow. */
   get notes(): readonly string[] {
     const [busy] = this.#listBusy();
     const [suspended] = this.#suspended;
@@ -271,7 +283,7 @@ export class Handlers {
 interface Wait {
   readonly maySuspend: boolean;
   since: number;
-  /** Infinity unless a call hasn't returned, and shows no sign of work. */
+  /** Since when an unfinished call has been idle. Infinity if no call is idle. */
   idleSince: number;
   turnCount: number;
 }

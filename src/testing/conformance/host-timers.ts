@@ -5,18 +5,24 @@ import { requireTimers, type Delays } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { Races } from './test-scope.ts';
 
-/** A shorter wait that the chart doesn't have stands for the time that some work takes, such as a write. */
+/**
+ * A timer shorter than this that the chart doesn't have is a *pause*: it simulates the duration of some work, such as a
+ * write.
+ */
 const pauseMaxMs = 100;
-/** More pauses in one step are an endless loop. */
+/** A step with more than this many pauses (short timers that the chart doesn't have) counts as an endless loop. */
 const pausesMax = 1000;
 
-/** A timer of the chart, as the code runs it. */
+/** A running timer of the implementation that corresponds to a timer of the chart. */
 interface NamedTimer {
   readonly name: string;
   readonly fire: () => void;
-  /** Whether the present step has started it. */
+  /** Whether the timer was started in the current step. */
   isNew: boolean;
-  /** Present if the code has used `setTimeout` or the like, with the phase of the event loop in which it did. */
+  /**
+   * Set if the code used `setTimeout` or a similar function: the timer, and the event-loop phase in which it was
+   * started.
+   */
   readonly real?: { readonly own: ProgramTimer; readonly startedIn: number };
 }
 
@@ -29,13 +35,19 @@ export class HostTimers {
   readonly #delays: Delays;
   readonly #races: Races;
   readonly #named = new Set<NamedTimer>();
-  /** The delays of the present step's pauses. */
+  /** The delays of the current step's pauses: short timers that the chart doesn't have. */
   #pauses: number[] = [];
   #countBefore = 0;
   #wonBefore: number;
-  /** The delays of all pauses and of all named real timers so far. A delay that is both would hide an extra timer. */
+  /**
+   * The delays used so far by pauses, and by real timers that match a timer of the chart. A delay in both sets could
+   * hide an extra timer.
+   */
   readonly #used = { pauses: new Set<number>(), timers: new Set<number>() };
-  /** The real timers that may have lost a race, each with its former name, or else ''. */
+  /**
+   * Real timers that the code may have abandoned, as the loser of a `Promise.race`. Each maps to its former name in the
+   * chart, or to ''.
+   */
   readonly #stale = new Map<ProgramTimer, string>();
 
   constructor(code: HostedCode, delays: Delays, races = new Races()) {
@@ -64,7 +76,7 @@ export class HostTimers {
     return this.#code.loop.timers.filter((own) => !this.#stale.has(own));
   }
 
-  /** The running timers that have a name. A real one loses its name when it is cleared or starts again. */
+  /** The running timers that have a name in the chart. A real timer loses its name when it is cleared or restarted. */
   #list(): readonly NamedTimer[] {
     for (const timer of this.#named) {
       const { own, startedIn } = timer.real ?? {};
@@ -111,7 +123,7 @@ export class HostTimers {
       code.advanceTo(pause.dueMs);
       code.fire(pause);
     }
-    // Code rarely clears the timer of a race that something else has won, and can't clear that of `AbortSignal.timeout`.
+    // Code rarely clears a timer that has lost a `Promise.race`, and can't clear the timer of `AbortSignal.timeout`.
     const mayHaveLost = ({ signal, timer }: ProgramTimer) =>
       signal !== undefined || (this.#races.won > this.#wonBefore && !timer.repeats);
     for (const timer of this.#listCanceled(step).filter(({ real }) => mayHaveLost(real!.own))) {
@@ -130,7 +142,10 @@ export class HostTimers {
     );
   }
 
-  /** Returns the real timers that fit none of the chart. */
+  /**
+   * Gives new real timers the names of the chart's timers with matching delays. Returns the real timers that match
+   * none.
+   */
   #nameNew(step: ExpectedStep): readonly ProgramTimer[] {
     const running = Object.keys(step.state!.timers);
     return this.#listReal().filter((own) => {
@@ -165,10 +180,10 @@ export class HostTimers {
   }
 
   /**
-   * Fires timers that were left behind. Only that shows whether they have lost a race.
-   *
-   * @param requireNoEffect - Called after each.
-   * @throws If one has not, or has an effect.
+   * Fires the timers that the code has abandoned. Only firing shows whether a timer is the harmless loser of a
+   * `Promise.race`.
+   * @param requireNoEffect - Called after each timer.
+   * @throws If a timer has an effect, or hasn't lost a race.
    */
   async fireStale(
     isDue: (name: string) => boolean,
@@ -192,13 +207,16 @@ export class HostTimers {
     }
   }
 
-  /** The first timer that only the chart has started. */
+  /** The name of the first timer that the chart has started in this step, and the code hasn't. */
   #findMissing(step: ExpectedStep): string | undefined {
     const started = this.#list().filter(({ isNew }) => isNew);
     return step.started.find((full) => !started.some(({ name }) => isTimerCalled(full, name)));
   }
 
-  /** A sentence and a fix for the first timer that only the chart has started, after a space. Empty if there is none. */
+  /**
+   * The error text for the first timer that the chart has started and the code hasn't, with a leading space. Empty if
+   * there is no such timer.
+   */
   #describeMissing(step: ExpectedStep, ms: number): string {
     const missing = this.#findMissing(step);
     if (missing === undefined) return '';
@@ -224,7 +242,7 @@ export class HostTimers {
     this.#pauses = [];
     this.#wonBefore = this.#races.won;
     this.#countBefore = timers.length;
-    // A timer that starts again in the next step must show another phase.
+    // Enter a new phase, so that a timer that is restarted in the next step gets a different `startedIn`.
     this.#code.loop.enterPhase('poll');
   }
 

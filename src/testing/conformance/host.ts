@@ -39,7 +39,10 @@ export interface HostedProcess {
 
 /** The options of {@link adapt}. */
 export interface AdaptOptions {
-  /** The milliseconds that your code passes to `setTimeout` for a timer, their range, or a function of the chart's delay that gives one of these. Default: the chart's delay. */
+  /**
+   * The delays that your code passes to `setTimeout`, by timer name. Each is a number of milliseconds, a range `[min,
+   * max]`, or a function that computes either from the chart's delay. Default: the chart's delay.
+   */
   readonly delays?: Delays | undefined;
 }
 
@@ -62,34 +65,38 @@ export function adapt<Input = any, Saved = any>(
   options: AdaptOptions = {},
 ): Implementation {
   requireKeys('What adapt is given', options, optionKeys);
-  let life: Life | undefined;
+  let incarnation: Incarnation | undefined;
   return {
     start: (input) => {
-      life?.code.stop();
+      incarnation?.code.stop();
       const recovered = (input as { recovered?: object } | undefined)?.recovered;
-      life = new Life(recovered === undefined ? undefined : life, recovered, options);
-      life.start((host) => create(input as Input, host as Host<Saved>));
+      incarnation = new Incarnation(
+        recovered === undefined ? undefined : incarnation,
+        recovered,
+        options,
+      );
+      incarnation.start((host) => create(input as Input, host as Host<Saved>));
     },
-    receive: (event) => life!.receive(event),
-    fire: (timer) => life!.timers.fire(timer),
-    crash: () => life?.crash(),
-    runningTimers: () => life!.timers.names,
-    look: (step) => (step.state === undefined ? undefined : life!.look(step)),
+    receive: (event) => incarnation!.receive(event),
+    fire: (timer) => incarnation!.timers.fire(timer),
+    crash: () => incarnation?.crash(),
+    runningTimers: () => incarnation!.timers.names,
+    look: (step) => (step.state === undefined ? undefined : incarnation!.look(step)),
   };
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** A process from a start to the next crash. */
-class Life {
+class Incarnation {
   readonly code: HostedCode;
   readonly timers: HostTimers;
-  /** As JSON. */
+  /** The content of the disk, as JSON. */
   #disk: string | undefined;
   readonly #diskAtStart: string | undefined;
   /** The chart's durable data, if this is a restart. */
   readonly #recovered: object | undefined;
-  /** The chart's context after its first start. Its values need not be saved. */
+  /** The chart's context after its first start. The code needn't save fields that still have these initial values. */
   #firstContext: Fields | undefined;
   readonly #sent: EventData[] = [];
   #process: HostedProcess | undefined;
@@ -97,9 +104,9 @@ class Life {
   /** The last step, if it has passed. */
   #passed: ExpectedStep | undefined;
 
-  /** @param before - Leaves its disk and its clock to this one. */
+  /** @param before - The incarnation before the crash, whose disk and clock carry over. */
   constructor(
-    before: Life | undefined,
+    before: Incarnation | undefined,
     recovered: object | undefined,
     { delays = {} }: AdaptOptions,
   ) {
@@ -161,7 +168,7 @@ class Life {
     this.code.run(() => this.#process!.receive(event));
   }
 
-  /** Timers that the code has left behind fire first. They must have no effect. */
+  /** Stops the code. Timers that the code has abandoned fire first, to check that they have no effect. */
   crash(): void | Promise<void> {
     const { code, timers } = this;
     if (this.#passed === undefined || code.hasFailed || !timers.hasStale) return code.stop();
@@ -215,7 +222,7 @@ class Life {
     return this.#process!.look?.(step) as void | Promise<void>;
   }
 
-  /** If the process has restarted from other data than the chart, that is the likely cause of any later difference. */
+  /** Adds a hint to an error if the process restarted from other data than the chart did, which is the likely cause. */
   #blamingDisk(error: Error): Error {
     const recovered = copyJson(this.#recovered ?? {});
     const saved = { ...this.#firstContext, ...(JSON.parse(this.#diskAtStart ?? '{}') as Fields) };

@@ -62,7 +62,7 @@ export class HostedCode implements SandboxedCode {
     this.run(() => this.loop.fireTimer(timer));
   }
 
-  /** Waits until the code can go on only after a timer or a message. */
+  /** Waits until the code can't continue without a timer or a message. */
   async drain(): Promise<void> {
     countOpenSteps(1);
     await this.loop.drain();

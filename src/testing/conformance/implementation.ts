@@ -1,4 +1,4 @@
-// Its declarations are public, and must compile without the types of Node.
+// The declarations of this file are public, so they must compile without Node's types.
 import { FaultlineError } from '../../base/errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { didYouMean } from '../../protocol/nearest.ts';
@@ -83,10 +83,12 @@ export type ServiceAnswer = EventData & Readonly<Record<string, unknown>>;
 /** For each name of a timer, its duration in the code. A function gets the chart's delay. */
 export type Delays = Readonly<Record<string, Duration | ((delay: number) => Duration)>>;
 
-/** Milliseconds, or the least and the most. */
+/** A number of milliseconds, or a range. */
 type Duration = number | readonly [min: number, max: number];
 
-/** Appends a text to an error. Node prints the message that is in the stack, and test runners print the other one. */
+/**
+ * Appends text to both an error's `message` and its `stack`. Node prints the stack, and test runners print the message.
+ */
 export function addToMessage(error: unknown, text: string): void {
   if (!isObject(error) || typeof error.message !== 'string') return;
   const { message, stack } = error;
@@ -114,7 +116,7 @@ export function requireTimers(
     new Error(
       `${problem} The chart ${verb}s ${expected.map((name) => `"${name}"`).join(' and ') || 'no timer'}.`,
     );
-  // A name with its state must get its timer before a name without one takes it.
+  // Match longer names first: a name that includes its state is more specific than the bare timer name.
   for (const name of actual.map(String).sort((first, second) => second.length - first.length)) {
     const at = missing.findIndex((timer) => isTimerCalled(timer, name));
     if (at < 0) throw fail(`It ${verb}s a timer too many: "${name}".`);
@@ -163,7 +165,8 @@ export function liveActor(chart: AnyChart, inspect?: Inspector, id?: string): Im
 /**
  * Like {@link liveActor}.
  *
- * @param declaration - If given, a stimulus has the objects that the role offers to this actor.
+ * @param declaration - If given, each stimulus is replaced by the matching event that the role's `stimuli` return for
+ * the live actor, with its object references.
  */
 export function adaptLiveChart(live: LiveChart, declaration?: ProcessDeclaration): Implementation {
   return {
@@ -182,7 +185,10 @@ export function adaptLiveChart(live: LiveChart, declaration?: ProcessDeclaration
   };
 }
 
-/** The emitted events, in order for each receiver, because a broadcast to the keys of a record has no other order. */
+/**
+ * Sorts emitted events by receiver, and keeps each receiver's order. The order across receivers is arbitrary, as in a
+ * broadcast to the keys of a record.
+ */
 export function byReceiver(emitted: readonly EventData[]): readonly EventData[] {
   const receiverOf = ({ to }: EventData) => (typeof to === 'string' ? to : '');
   const receivers = [...new Set(emitted.map(receiverOf))].sort();

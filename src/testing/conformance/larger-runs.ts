@@ -10,7 +10,7 @@ import type { Sizes } from './sizes.ts';
 export class LargerRuns {
   /** The number of runs that have passed. */
   count = 0;
-  /** The size in which a run differs. */
+  /** The model of the size in which an implementation differed from its chart, if any. */
   difference: Model | undefined;
   readonly #test: ConformanceTest;
   readonly #sizes: Sizes;
@@ -65,12 +65,12 @@ export class LargerRuns {
     this.count += 1;
   }
 
-  /** See `ConformanceRunner`. */
+  /** Shrinks the failing run. Returns whether the shrunk run fails again when it is repeated. */
   shrink(): Promise<boolean> {
     return this.#runners.get(this.difference!)!.shrink();
   }
 
-  /** See `ConformanceRunner`. */
+  /** Creates the error that reports the failing run, with a paragraph on its size. */
   report(found: string): ConformanceError {
     const model = this.difference!;
     return this.#runners.get(model)!.report([...this.#sizes.explain(model), found].join('\n\n'));

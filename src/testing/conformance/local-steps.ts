@@ -42,20 +42,20 @@ export interface ExpectedStep<Context = unknown> {
   /** A one-line label: `deliver prepare coordinator → participant1`. */
   readonly label: string;
   readonly cause: Cause;
-  /** What the clock of the process shows, in a model that reads clocks. `Date.now()` gives it during the step. */
+  /** The time on the process's clock, if the model has clocks. `Date.now()` returns this time during the step. */
   readonly now?: number;
   /** The messages and observations that the chart emits in the step, in order. */
   readonly emitted: readonly EventData[];
-  /** The fields of these messages that only serve the properties, if the role has any. Don't compare them. */
+  /** The message fields that exist only for the properties, if the role declares any. Don't compare these fields. */
   readonly ghostFields?: readonly string[];
-  /** The names of the timers that it starts, and of those running afterwards, in alphabetical order. */
+  /** The names of the timers that the step starts and that are still running afterwards, in alphabetical order. */
   readonly started: readonly string[];
   /** The state after the step. Undefined if the process is down. */
   readonly state: ChartState<Context> | undefined;
 }
 
-/** A step from one place to another, both given by number. */
-export interface Arrow {
+/** An edge in the graph of a process's local states. `from` and `to` are node numbers. */
+export interface StepEdge {
   readonly from: number;
   readonly to: number;
   readonly step: ExpectedStep;
@@ -64,22 +64,28 @@ export interface Arrow {
 /** The steps of one process, as edges between its local states. */
 export interface LocalStepGraph {
   readonly declaration: ProcessDeclaration;
-  /** Place 0 is before the process starts. The others are its local states. */
-  readonly arrows: readonly Arrow[];
-  /** What the chart ignores in each local state, if `arrows` doesn't contain it. */
-  readonly ignored: readonly Arrow[];
-  /** The steps of the chart behind the arrows. */
+  /** Node 0 stands for the process before its start. The other nodes are its local states. */
+  readonly edges: readonly StepEdge[];
+  /** Self-loops for the events that the chart ignores in each local state, unless `edges` already has them. */
+  readonly ignored: readonly StepEdge[];
+  /** The chart's steps from which the edges were made. */
   readonly taken: ReadonlySet<LocalStep>;
-  /** Whether invoked actors answer the process. An implementation can't be made to take these steps, so they are no arrows. */
+  /**
+   * Whether the process receives results from invoked actors. A test can't force those steps on an implementation, so
+   * they have no edges.
+   */
   readonly hasAnswers: boolean;
-  /** Whether the steps are those of all reachable states. If not, the search was cut. */
+  /** Whether the graph covers all reachable states. False if the search stopped at a limit. */
   readonly isComplete: boolean;
 }
 
 /** The default of `statesMax`. */
 export const statesMaxDefault = 100_000;
 
-/** Few, because a state with many events can take milliseconds. */
+/**
+ * How many states to explore between checks of the deadline. The number is small because a state with many events can
+ * take milliseconds.
+ */
 const statesPerSlice = 100;
 
 /** The limit on the size of the model. */
@@ -89,8 +95,8 @@ export interface StepsOptions extends ModelChoices {
 }
 
 /**
- * Explores a protocol and lists the steps of each process in all reachable states, once per local state. What the chart
- * ignores is a step too, which changes nothing: any message in flight, and any stimulus.
+ * Explores a protocol and lists the steps of each process in all reachable states, once per local state. An in-flight
+ * message or a stimulus that the chart ignores also counts as a step, which changes nothing.
  *
  * @param onAction - Called once with each action of the model.
  * @param onStates - Called often with the number of states so far. It can end the work by throwing.
@@ -190,7 +196,10 @@ function* processSteps(
   }
 }
 
-/** Finds the slot of the process that acts. Undefined if there is none. */
+/**
+ * Returns a function that maps an action's number to the slot of the acting process, or to undefined if no process
+ * acts.
+ */
 function slotsOfActions(
   system: System,
   onAction: (action: Action) => void,
@@ -212,16 +221,16 @@ function slotsOfActions(
 /** Collects the steps of one process. */
 class Collector {
   readonly #process: ProcessTable;
-  readonly #places = new Map<string, number>();
-  readonly #arrows = new Map<string, Arrow>();
-  readonly #ignored = new Map<string, Arrow>();
+  readonly #nodes = new Map<string, number>();
+  readonly #edges = new Map<string, StepEdge>();
+  readonly #ignored = new Map<string, StepEdge>();
   readonly #taken = new Set<LocalStep>();
   #hasAnswers = false;
 
   constructor({ starts }: Model, process: ProcessTable, slot: number) {
     const { id, inputs } = process.declaration;
     this.#process = process;
-    this.#place('not begun');
+    this.#node('not begun');
     for (const choice of new Set(starts.map((choices) => choices[slot]!))) {
       const cause = { kind: 'start', input: inputs[choice] } as const;
       for (const { next, step } of process.starts().filter((one) => one.choice === choice)) {
@@ -242,7 +251,7 @@ class Collector {
     this.#hasAnswers ||= action.kind === 'answer';
     const cause = findCause(this.#process, local, action);
     if (step === undefined || cause === undefined) return;
-    // The receiver can't distinguish equal messages.
+    // Drop the message's position in the queue: the receiver can't distinguish equal messages.
     const { place: _, ...same } = { place: undefined, ...action };
     this.#take(from, { label: fullLabelOf(same), cause, now: this.#process.nowIn(local) }, step);
   }
@@ -254,21 +263,20 @@ class Collector {
     const label = fullLabelOf(action);
     const cause = findCause(this.#process, local, action)!;
     const occasion = { label, cause, now: this.#process.nowIn(local) };
-    const arrow = arrowKey(key, occasion);
-    // Only an explored step makes a place reachable.
-    if (!this.#places.has(key) || this.#arrows.has(arrow)) return;
-    const place = this.#place(key);
+    const edge = edgeKey(key, occasion);
+    // An ignored event must not create a node: only explored steps make a node reachable.
+    if (!this.#nodes.has(key) || this.#edges.has(edge)) return;
+    const node = this.#node(key);
     const expected = expectedStepOf(this.#process, occasion, step);
-    this.#ignored.set(arrow, { from: place, to: place, step: expected });
+    this.#ignored.set(edge, { from: node, to: node, step: expected });
   }
 
-  /** The collected steps. */
   steps(): Omit<LocalStepGraph, 'isComplete'> {
     const { declaration } = this.#process;
-    const steps = { arrows: [...this.#arrows.values()], ignored: [...this.#ignored.values()] };
+    const steps = { edges: [...this.#edges.values()], ignored: [...this.#ignored.values()] };
     return {
       declaration,
-      ...inOrderOfTime(steps, this.#places.size),
+      ...inOrderOfTime(steps, this.#nodes.size),
       taken: this.#taken,
       hasAnswers: this.#hasAnswers,
     };
@@ -283,39 +291,39 @@ class Collector {
 
   #take(from: string, occasion: Occasion, step: LocalStep): void {
     this.#taken.add(step);
-    if (this.#arrows.has(arrowKey(from, occasion))) return;
+    if (this.#edges.has(edgeKey(from, occasion))) return;
     this.#add(from, String(step.next.key), expectedStepOf(this.#process, occasion, step));
   }
 
   #add(from: string, to: string, step: ExpectedStep): void {
-    const arrow = { from: this.#place(from), to: this.#place(to), step };
-    this.#arrows.set(arrowKey(from, step), arrow);
+    const edge = { from: this.#node(from), to: this.#node(to), step };
+    this.#edges.set(edgeKey(from, step), edge);
   }
 
-  #place(key: string): number {
-    const known = this.#places.get(key) ?? this.#places.size;
-    this.#places.set(key, known);
+  #node(key: string): number {
+    const known = this.#nodes.get(key) ?? this.#nodes.size;
+    this.#nodes.set(key, known);
     return known;
   }
 }
 
-type Arrows = Pick<LocalStepGraph, 'arrows' | 'ignored'>;
+type Edges = Pick<LocalStepGraph, 'edges' | 'ignored'>;
 
 /**
- * Keeps the clock from going back on any path. A place stands for the earliest time at which the process is there, and an arrow
- * that gets there later ends its path.
+ * Keeps the clock from going backward on any path. Each node stands for the earliest time at which the process reaches
+ * that state. An edge that arrives later is redirected to a dead end.
  */
-function inOrderOfTime({ arrows, ignored }: Arrows, placeCount: number): Arrows {
+function inOrderOfTime({ edges, ignored }: Edges, nodeCount: number): Edges {
   const earliest = new Map<number, number>();
-  for (const { to, step } of arrows) {
+  for (const { to, step } of edges) {
     earliest.set(to, Math.min(earliest.get(to) ?? Infinity, step.now ?? 0));
   }
-  const isLate = ({ to, step }: Arrow) => (step.now ?? 0) > earliest.get(to)!;
+  const isLate = ({ to, step }: StepEdge) => (step.now ?? 0) > earliest.get(to)!;
   return {
-    arrows: [...arrows, ...ignored.filter(isLate)].map((arrow) =>
-      isLate(arrow) ? { ...arrow, to: placeCount + arrow.to } : arrow,
+    edges: [...edges, ...ignored.filter(isLate)].map((edge) =>
+      isLate(edge) ? { ...edge, to: nodeCount + edge.to } : edge,
     ),
-    ignored: ignored.filter((arrow) => !isLate(arrow)),
+    ignored: ignored.filter((edge) => !isLate(edge)),
   };
 }
 
@@ -324,7 +332,10 @@ interface Occasion extends Pick<ExpectedStep, 'label' | 'cause'> {
   readonly now?: number | undefined;
 }
 
-/** What an action is to the process that takes it. Undefined if its chart takes no step, as in a pause. */
+/**
+ * Converts an action of the model to the event that the acting process sees. Undefined if its chart takes no step, as
+ * in a pause.
+ */
 export function findCause(
   { declaration }: ProcessTable,
   local: ProcessState,
@@ -361,7 +372,7 @@ export function findCause(
   }
 }
 
-/** A step of a chart, as an implementation is compared with it. */
+/** Converts a step of a chart to the result that is expected of an implementation. */
 export function expectedStepOf(
   { vocabulary, declaration: { ghostFields } }: Pick<ProcessTable, 'vocabulary' | 'declaration'>,
   { label, cause, now }: Occasion,
@@ -388,7 +399,7 @@ export function expectedStepOf(
   };
 }
 
-/** A crash, as an implementation is compared with it. */
+/** The expected step for a crash: no output and no state. */
 export function describeCrash(label: string, now?: number): ExpectedStep {
   const crash: ExpectedStep = {
     label,
@@ -400,12 +411,12 @@ export function describeCrash(label: string, now?: number): ExpectedStep {
   return now === undefined ? crash : { ...crash, now };
 }
 
-/** A label shows no input, and is the same for the number 1 and the string '1'. */
-function arrowKey(from: string, { label, cause, now }: Occasion): string {
+/** A key that identifies an edge. The label alone isn't enough: it omits the input, and shows `1` and `'1'` alike. */
+function edgeKey(from: string, { label, cause, now }: Occasion): string {
   return `${from}\n${label}\n${jsonKey(cause)}\n${now}`;
 }
 
-/** Identifies the state of a chart, and the ways in which a process can be down. */
+/** A key that identifies a node: the chart's state if the process is up, and its durable data if it is down. */
 function keyOf(local: ProcessState): string {
   return local.alive ? String(local.state.key) : `down ${durableText(local)}`;
 }

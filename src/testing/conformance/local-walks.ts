@@ -13,45 +13,45 @@ import {
   type ProcessFailure,
 } from './conformance-test.ts';
 import type { Chart } from './local-steps.ts';
-import { findRestarts, LoneChart } from './lone-chart.ts';
-import { LooseRun, type LooseAction } from './loose-run.ts';
-import { LooseSwarm } from './loose-swarm.ts';
+import { findRestarts, StandaloneChart } from './standalone-chart.ts';
+import { RelaxedRun, type RelaxedAction } from './relaxed-run.ts';
+import { RelaxedSwarm } from './relaxed-swarm.ts';
 import type { Sizes } from './sizes.ts';
 import { describeSteps } from './test-model.ts';
 
-/** A walk that differs, with the loose run that leads to it. */
+/** A failing local walk, with the model, initial state and actions that reproduce it. */
 interface WalkFailure extends ProcessFailure {
   readonly model: Model;
   readonly initial: number;
-  readonly actions: readonly LooseAction[];
+  readonly actions: readonly RelaxedAction[];
 }
 
 type WalkStart = Pick<WalkFailure, 'model' | 'initial' | 'declaration'>;
 
 /** The share of walks in the default size, where long histories are cheapest. */
 const defaultSizeShare = 0.5;
-/** How many writes of each kind get a crash of their own, and how many actions follow the restart. */
+/** How many writes of each kind are tested with a crash right after them, and how many actions follow the restart. */
 const crashesPerWrite = 3;
 const actionsAfterCrash = 30;
 /** The maximum number of actions in all attempts to shrink a walk. */
 const shrinkingActionsMax = 40_000;
-/** After so many actions, the values that the charts have numbered are forgotten, to limit memory. */
+/** After this many actions, the caches of chart steps are cleared, to limit memory. */
 const actionsPerTable = 200_000;
 
 /**
- * Walks each implemented process alone beside its chart, with restarts, and with late and repeated messages. Its events
- * are those that it gets in a {@link LooseRun}.
+ * Takes *local walks*: each process under test runs alone and is compared with its chart, with restarts and with late
+ * and duplicate messages. The process gets the events that it received in a {@link RelaxedRun}.
  */
 export class LocalWalks {
   /** The number of walks that have passed. */
   count = 0;
-  /** The shortest walk so far that differs. */
+  /** The shortest walk so far in which an implementation differs from its chart. */
   difference: WalkFailure | undefined;
   readonly #test: ConformanceTest;
   readonly #sizes: Sizes;
   readonly #limits: Record<'runs' | 'stepsMax' | 'faultWeight', number>;
   readonly #steppers = new Map<Chart, Stepper>();
-  readonly #charts = new Map<Model, readonly LoneChart[]>();
+  readonly #charts = new Map<Model, readonly StandaloneChart[]>();
   /** How often each kind of write was followed by a crash. */
   readonly #crashCounts = new Map<string, number>();
   #actionCount = 0;
@@ -69,12 +69,13 @@ export class LocalWalks {
     const transitions = [...charts]
       .flatMap((chart) => partsOf(chart))
       .filter(({ kind }) => kind === 'transition');
-    // A small chart has shown all that it does after fewer steps.
+    // The budget of steps scales with the number of transitions, because a small chart is covered sooner.
     this.#stepsLeft = limits.runs * limits.stepsMax * Math.max(0.2, 0.03 * transitions.length);
   }
 
   /**
-   * Takes walks with about as many steps as an average run has: several for a protocol that ends soon.
+   * Takes walks until they add up to about the length of an average run. A protocol that ends quickly gets several
+   * walks.
    *
    * @param draw - Gives the random numbers of fast-check.
    */
@@ -86,7 +87,7 @@ export class LocalWalks {
       for (const model of this.#listSizes(seed)) {
         const initial = seed % model.starts.length;
         const run = this.#begin(model, initial);
-        const swarm = new LooseSwarm(run, seed, this.#test.isTested, this.#limits.faultWeight);
+        const swarm = new RelaxedSwarm(run, seed, this.#test.isTested, this.#limits.faultWeight);
         let count = 1;
         while (swarm.advance(draw()) && count < lengthMax) count += 1;
         length += count;
@@ -105,19 +106,19 @@ export class LocalWalks {
     yield this.#test.model;
   }
 
-  #begin(model: Model, initial: number): LooseRun {
+  #begin(model: Model, initial: number): RelaxedRun {
     if (this.#actionCount > actionsPerTable) {
       this.#actionCount = 0;
       this.#steppers.clear();
       this.#charts.clear();
     }
     const charts = this.#charts.getOrInsertComputed(model, () =>
-      model.processes.map((process) => new LoneChart(process, this.#steppers)),
+      model.processes.map((process) => new StandaloneChart(process, this.#steppers)),
     );
-    return new LooseRun(model, charts, initial);
+    return new RelaxedRun(model, charts, initial);
   }
 
-  async #walkEach(run: LooseRun, initial: number): Promise<WalkFailure | undefined> {
+  async #walkEach(run: RelaxedRun, initial: number): Promise<WalkFailure | undefined> {
     const test = this.#test;
     for (const process of run.processes.values()) {
       const { declaration } = process.chart;
@@ -139,9 +140,12 @@ export class LocalWalks {
     return undefined;
   }
 
-  /** Repeats the run with a crash right after each rare kind of write. By chance, a later write would usually come first. */
+  /**
+   * Repeats the run with a crash right after each kind of write that hasn't been tested enough. Random crashes would
+   * usually come after a later write.
+   */
   async #crashAfterWrites(
-    { model, processes, actions }: LooseRun,
+    { model, processes, actions }: RelaxedRun,
     initial: number,
   ): Promise<WalkFailure | undefined> {
     if (this.#limits.faultWeight === 0) return undefined;
@@ -165,25 +169,28 @@ export class LocalWalks {
     return undefined;
   }
 
-  /** Code that awaits answers leaves it to its transport to deliver each of them once. */
-  #repeatsAnswer({ declaration }: WalkStart): (action: LooseAction) => boolean {
+  /**
+   * Returns a predicate for actions that duplicate a request or its answer. Code that uses `answerFrom` relies on its
+   * transport to deliver each answer once.
+   */
+  #repeatsAnswer({ declaration }: WalkStart): (action: RelaxedAction) => boolean {
     const { asked } = this.#test.drive(declaration).handlers;
     return (action) =>
       action.kind === 'duplicate' &&
       (asked.has(action.process) || (action.process === declaration.id && asked.has(action.from)));
   }
 
-  #retake(start: WalkStart, actions: readonly LooseAction[]): LooseRun {
+  #retake(start: WalkStart, actions: readonly RelaxedAction[]): RelaxedRun {
     const run = this.#begin(start.model, start.initial);
     const isLeftOut = this.#repeatsAnswer(start);
     for (const action of actions) if (!isLeftOut(action)) run.retake(action);
     return run;
   }
 
-  /** Walks one process through the actions that are possible. */
+  /** Replays the given actions, skipping those that are impossible, and tests one process on the result. */
   async #attempt(
     start: WalkStart,
-    actions: readonly LooseAction[],
+    actions: readonly RelaxedAction[],
   ): Promise<WalkFailure | undefined> {
     const { declaration, initial } = start;
     const run = this.#retake(start, actions);
@@ -195,7 +202,8 @@ export class LocalWalks {
   }
 
   /**
-   * Shortens `difference`. See `shrinkRun` for why this removes actions, and not fast-check's random numbers.
+   * Shrinks the walk in `difference`. See `shrinkRun` for why this removes actions, and not fast-check's random
+   * numbers.
    *
    * @returns Whether its steps fail again when they are repeated.
    */
@@ -203,7 +211,7 @@ export class LocalWalks {
     const { declaration, steps, model } = this.difference!;
     if ((await this.#test.followAgain(declaration, steps)) === undefined) return false;
     let actionsLeft = shrinkingActionsMax;
-    const remove = async (isRemoved: (action: LooseAction, at: number) => boolean) => {
+    const remove = async (isRemoved: (action: RelaxedAction, at: number) => boolean) => {
       const best = this.difference!;
       const actions = best.actions.filter((action, at) => !isRemoved(action, at));
       if (actions.length === best.actions.length || actionsLeft <= 0) return;
@@ -222,9 +230,8 @@ export class LocalWalks {
   }
 
   /**
-   * The error that shows `difference`.
-   *
-   * @param found - How it was found, and how to repeat it.
+   * Creates the error that reports the failing walk.
+   * @param found - Says how the failure was found, and how to repeat it.
    */
   report(found: string): ConformanceError {
     const { model, declaration, steps, actions, error } = this.difference!;
@@ -247,14 +254,17 @@ const beyondText =
 
 function locate(
   found: ProcessFailure,
-  { model, processes, actions }: LooseRun,
+  { model, processes, actions }: RelaxedRun,
   initial: number,
 ): WalkFailure {
   const { actionCount } = processes.get(found.declaration.id)!.history[found.steps.length - 1]!;
   return { ...found, model, initial, actions: actions.slice(0, actionCount) };
 }
 
-/** The transitions of a step, and which durable fields it grows, shrinks or replaces. Empty if it changes none. */
+/**
+ * A key for the kind of write in a step: its transitions, and whether each changed durable field grows, shrinks or
+ * keeps its size. Empty if no durable field changes.
+ */
 function classifyWrite(
   { role, durable }: ProcessDeclaration,
   before: LocalStep | undefined,

@@ -1,15 +1,18 @@
-// Apart from the runs, because public declarations must compile without the types of Node.
+// These types have their own file because public declarations must compile without Node's types.
 import type { ProcessId } from '../../protocol/role.ts';
 
 /** What random runs have covered. They prove nothing about other runs. */
 export interface RunsConformance {
-  /** Pass it as `seed` to repeat the runs. */
+  /** The seed of the runs. Pass it as the option `seed` to repeat them. */
   readonly seed: number;
-  /** The runs in the chosen size. Those in larger sizes and local walks don't count here, or in `steps` and `restarts`. */
+  /**
+   * The number of runs in the chosen size. Runs in larger sizes and local walks don't count here, or in `steps` and
+   * `restarts`.
+   */
   readonly runs: number;
   /** The steps that implementations took in all runs. Each was compared with the chart. */
   readonly steps: number;
-  /** How many of them were restarts after a crash. */
+  /** How many of the steps were restarts after a crash. */
   readonly restarts: number;
   /** For each implemented role, the transitions of its chart that no run or local walk took, such as `prepared.on.commit`. */
   readonly untaken: Readonly<Record<string, readonly string[]>>;

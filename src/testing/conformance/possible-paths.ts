@@ -7,7 +7,7 @@ import { isAlike } from '../../protocol/plain-data.ts';
 import { expectStart, expectStep } from './compared-runs.ts';
 import type { ExpectedStep } from './local-steps.ts';
 
-/** After so many states, a path counts as possible, so that its failure is reported. */
+/** If the search exceeds this many states, the path is assumed to be possible, so its failure is reported. */
 const statesMax = 10_000;
 
 /**
@@ -49,7 +49,7 @@ export class PossiblePaths {
     for (const slots of enumerator.starts) add(slots, 0, expectStart(enumerator, slots));
     while (open.length <= steps.length && seen.size < statesMax) {
       const count = open.findLastIndex((states = []) => states.length > 0);
-      // The search leaves out the answers of invoked actors.
+      // The search skips the results of invoked actors, so with such actors the path may still be possible.
       if (count < 0) return enumerator.answered.size > 0 ? undefined : open.length - 1;
       const slots = open[count]!.shift()!;
       if (!enumerator.isInside(slots)) continue;

@@ -5,22 +5,25 @@ import { isPlainObject } from '../../protocol/records.ts';
 import { drawFraction, hashText } from '../../base/random.ts';
 import type { ConformanceTest, ProcessFailure } from './conformance-test.ts';
 import { expectedStepOf, type ExpectedStep } from './local-steps.ts';
-import { LoneChart } from './lone-chart.ts';
+import { StandaloneChart } from './standalone-chart.ts';
 
-/** A parameter that can grow from its default, `min`. */
+/** An integer parameter, such as the number of servers, that a test may raise from its default, `min`. */
 interface Count {
   readonly name: string;
   readonly min: number;
   readonly max: number;
 }
 
-/** A larger default is a duration or an amount, which a step of one or two doesn't vary. */
+/**
+ * The largest default of a parameter that counts as a size. A larger default is probably a duration or an amount, where
+ * adding one or two changes little.
+ */
 const countMax = 9;
 
 /**
- * The sizes in which a test runs, if its user has named none: the default, and larger ones.
- *
- * Only counts grow. A switch, a choice, a count that is 0 by default and a parameter with a `group` select optional features.
+ * The model sizes that a test uses if the user chose no size: the default, and larger sizes. Only counts, such as the
+ * number of servers, are raised. Switches, choices, counts that default to 0 and parameters with a `group` stay as they
+ * are, because they select optional features.
  */
 export class Sizes {
   readonly #test: ConformanceTest;
@@ -45,7 +48,10 @@ export class Sizes {
     return this.#counts.length > 0;
   }
 
-  /** A random size, and then smaller ones to fall back on, without the default. Counts grow by one or two, so both parities occur. */
+  /**
+   * Yields a random larger model, and then fallbacks in which fewer counts are raised. Counts grow by one or two, so
+   * both odd and even sizes occur.
+   */
   *listLarger(order: number): Generator<Model> {
     const growth = drawFraction(order, 1) < 0.5 ? 1 : 2;
     const rank = ({ name }: Count) => drawFraction(order, hashText(name));
@@ -65,7 +71,10 @@ export class Sizes {
     return this.#models.get(key);
   }
 
-  /** The protocol may promise nothing for this size, so the model has no properties or monitors. */
+  /**
+   * Builds the model for a larger size. It has no properties or monitors, because the protocol may promise nothing for
+   * this size.
+   */
   #makeModel(parameters: ModelChoices['parameters']): Model | undefined {
     const test = this.#test;
     try {
@@ -93,7 +102,7 @@ export class Sizes {
     return `{ ${grown.map(({ name }) => `${name}: ${parameters[name]}`).join(', ')} }`;
   }
 
-  /** The paragraphs that a failure gets for its size. */
+  /** The paragraph that tells the user in which size a failure occurred. Empty for the default size. */
   explain(model: Model): readonly string[] {
     if (model === this.#test.model) return [];
     return [
@@ -102,9 +111,9 @@ export class Sizes {
   }
 
   /**
-   * Whether a failure only shows that the code has a default value built in. That is no bug if the code was never told the new
-   * value: the parameter changes no field of the input that the code reads. The code must then pass the same steps beside the
-   * chart in which such parameters have their defaults.
+   * Whether a failure in a larger size only shows that the code hard-codes a parameter's default. That isn't a bug if
+   * the parameter changes no input field that the code reads. To confirm it, the code must pass the same steps against
+   * the chart in which such parameters have their defaults.
    */
   async isBuiltIn(model: Model, failure: ProcessFailure): Promise<boolean> {
     if (model === this.#test.model || !(await this.#followsDefault(model, failure))) return false;
@@ -114,7 +123,10 @@ export class Sizes {
     return true;
   }
 
-  /** The size as the code of a role can know it from these fields of its input. */
+  /**
+   * The model that a role's code can infer from the input fields that it reads. Parameters that affect none of those
+   * fields are reset to their defaults.
+   */
   #findKnown(model: Model, role: string, read: ReadonlySet<string>): Model | undefined {
     const view = (other: Model | undefined) =>
       other?.processes
@@ -143,12 +155,12 @@ export class Sizes {
     // The code may be unable to start a process that only this size has.
     if (peers.length === 0 || (same === undefined && !driven.hasStarted)) return true;
     const { chart, inputs } = same ?? peers.at(-1)!;
-    const lone = new LoneChart({ ...declaration, chart });
+    const standalone = new StandaloneChart({ ...declaration, chart });
     for (const defaults of inputs) {
       const unread = Object.entries(isPlainObject(defaults) ? defaults : {}).filter(
         ([name]) => !read.has(name),
       );
-      const expected = retakeSteps(lone, steps, Object.fromEntries(unread));
+      const expected = retakeSteps(standalone, steps, Object.fromEntries(unread));
       const isSame = (step: ExpectedStep, at: number) =>
         isAlike({ ...step, cause: 0 }, { ...expected[at], cause: 0 });
       if (expected.length === 0 || steps.every(isSame)) continue;
@@ -158,9 +170,11 @@ export class Sizes {
   }
 }
 
-/** What another chart does in the same steps, up to the first that it can't take. */
+/**
+ * Recomputes the expected results of some steps with another chart, up to the first step that this chart can't take.
+ */
 function retakeSteps(
-  chart: LoneChart,
+  chart: StandaloneChart,
   steps: readonly ExpectedStep[],
   fields: object,
 ): readonly ExpectedStep[] {

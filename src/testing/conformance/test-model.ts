@@ -3,13 +3,15 @@ import { isAlike, jsonData } from '../../protocol/plain-data.ts';
 import { addToMessage } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 
-/** Tests one step: takes it in the tested system, and compares the result. */
+/**
+ * The callbacks that test one step: `happen` takes the step in the system under test, and `look` compares the result.
+ */
 export interface StepTests {
   readonly happen: (step: ExpectedStep) => void | Promise<void>;
   readonly look: (step: ExpectedStep) => void | Promise<void>;
 }
 
-/** A testable path. */
+/** A sequence of one process's steps, with a function that runs the sequence as a test. */
 export interface PathTest {
   /** The steps, in order. */
   readonly steps: readonly ExpectedStep[];
@@ -29,7 +31,7 @@ export type TestModelClass = new (
   getPaths(generate: never): readonly object[];
 };
 
-/** The part of it that is used. */
+/** The part of XState's `TestModel` that this file uses. */
 type UsedTestModel = new (
   logic: object,
   options: object,
@@ -70,7 +72,8 @@ export function pathTests(
   TestModel: TestModelClass,
   onStep: () => void = () => undefined,
 ): readonly PathTest[] {
-  // `TestModel` drops a path whose events are those of another, and different steps can have the same label.
+  // Give each step its own event type: `TestModel` drops a path with the same events as another, and different steps
+  // can share a label.
   const types = new Map<ExpectedStep, string>();
   const eventOf = (step: ExpectedStep) => {
     onStep();
@@ -106,7 +109,8 @@ export function pathTests(
             events: Object.fromEntries(path.steps.map(({ event }) => [event.type, take])),
           });
         } catch (error) {
-          // `TestModel` lists each state before the event that leads to it.
+          // Replace the path that `TestModel` appends to the message, which misleadingly lists each state before the
+          // event that leads to it.
           if (error instanceof Error) {
             const [message = ''] = error.message.split('\nPath:\n');
             error.message = message;
@@ -118,10 +122,10 @@ export function pathTests(
     }));
 }
 
-/** `TestModel` doesn't use its logic if the paths are given. */
+/** A placeholder for the actor logic, which `TestModel` doesn't use if it is given the paths. */
 const logic = {};
 
-/** The steps of a process, up to one that differs. */
+/** Formats a failing path as a numbered list. The last step is where the implementation differs from its chart. */
 export function describeSteps(steps: readonly ExpectedStep[]): string {
   return `The last of these steps differs:\n${steps.map(stepLine).join('\n')}`;
 }

@@ -5,23 +5,24 @@ import { Supervisor } from '../programs/sandboxed-code.ts';
 import { stopDateAt } from '../../protocol/clock-time.ts';
 import type { Handler } from './handlers.ts';
 
-/** All that a conformance test switches on. It is switched off when the test ends, in whichever way. */
+/** Owns the hooks and patched globals of one conformance test. `close` removes them, however the test ends. */
 export class TestScope extends Supervisor {
   /** Whether a call of an implementation has been seen to wait for a later step. */
   hasWaitingCalls = false;
-  /** Whether a call has never returned. While the failure is shrunk, the test doesn't wait as long again. */
+  /** Whether a call of an implementation has hung. Shrinking then doesn't wait the full time for each further hang. */
   hasStalled = false;
   /**
-   * Whether `adapt` fires a timer as soon as it has lost a race, so that later steps reveal its effect. Otherwise it fires
-   * while its successor runs. A timer fires only once, so continuations and local walks try the one, and paths and runs the other.
+   * When `adapt` fires a timer that has lost a `Promise.race`. If true, it fires at once, so that later steps reveal
+   * its effect. If false, it fires when the chart next starts the same timer. Continuations and local walks set this to
+   * true, and covering paths and random runs to false.
    */
   firesStaleAtOnce = false;
   isClosed = false;
   /** Whether a test runner ends the test if it takes too long. */
   readonly hasTimeout: boolean;
-  /** What a pass must say it has left out, apart from transitions and faults. */
+  /** What the test has skipped, apart from transitions and faults. A passing test prints this list. */
   readonly omissions = new Set<string>();
-  /** They undo what a step has switched on, in case the step never ends. */
+  /** Functions that restore the real `Date`. They are kept here in case a step never ends. */
   readonly #restores = new Set<() => void>();
   #closeSandbox: (() => void) | undefined;
 
@@ -37,7 +38,7 @@ export class TestScope extends Supervisor {
     this.#closeSandbox ??= runHandler(null, openSandbox);
   }
 
-  /** Lets `Date` show a time, until you call the function that this returns. */
+  /** Freezes `Date` at the given time. Returns a function that restores it. */
   stopDate(now: number): () => void {
     const restore = stopDateAt(now);
     this.#restores.add(restore);
@@ -49,7 +50,7 @@ export class TestScope extends Supervisor {
     for (const code of this.running) code.stop();
     for (const restore of this.#restores) restore();
     this.#closeSandbox?.();
-    // The watchdog ends code without running its `finally` blocks.
+    // Reset this here, because the watchdog terminates code without running its `finally` blocks.
     entered = undefined;
     openCount -= 1;
     if (openCount === 0) stopFollowing();
@@ -72,7 +73,10 @@ export function currentHandler(): Handler | undefined {
   return entered ?? (executionAsyncResource() as HandlerResource)[handlerKey];
 }
 
-/** Runs code, and later its promises and callbacks, as part of a call. With null, the code is the test's own. */
+/**
+ * Runs code, and later its promises and callbacks, on behalf of a call of an implementation. With null, the code
+ * belongs to the test itself.
+ */
 export function runHandler<Result>(handler: Handler | null, code: () => Result): Result {
   const outer = entered;
   entered = handler;
@@ -83,7 +87,10 @@ export function runHandler<Result>(handler: Handler | null, code: () => Result):
   }
 }
 
-/** Tells each call what its code starts. Returns a function that ends this, because the hook slows down every promise. */
+/**
+ * Installs an async hook that attributes each new promise, timer or socket to the implementation call that created it.
+ * Returns a function that removes the hook, which slows down every promise.
+ */
 function followHandlers(): () => void {
   const hook = createHook({
     init(_id, type, _trigger, resource: HandlerResource) {
@@ -109,19 +116,25 @@ function followHandlers(): () => void {
 
 /** The calls of `Promise.race` and `Promise.any` in one process. Nothing else shows that code has stopped waiting for a promise. */
 export class Races {
-  /** How many of them are decided. */
+  /** How many of the races have a winner. */
   won = 0;
-  /** For the promise that has settled last, the value of `won` once its race was decided. Of nested races, the outermost comes last. */
+  /**
+   * The number of the race that the most recently settled promise took part in, counted in the order in which races
+   * were won. Of nested races, the outermost is recorded last.
+   */
   #last = Infinity;
 
-  follow(runners: readonly Promise<unknown>[], canRejectionWin: boolean): void {
+  follow(promises: readonly Promise<unknown>[], canRejectionWin: boolean): void {
     let decided: number | undefined;
     const finish = () => (this.#last = decided ??= this.won += 1);
-    for (const runner of runners)
-      runner.then(finish, () => (canRejectionWin || decided !== undefined) && finish());
+    for (const promise of promises)
+      promise.then(finish, () => (canRejectionWin || decided !== undefined) && finish());
   }
 
-  /** Returns a test of whether what happens from now on ends in a race that is decided already. */
+  /**
+   * Starts watching. The returned function says whether a promise has since settled as the loser of a race that was
+   * already won.
+   */
   watch(): () => boolean {
     const { won } = this;
     this.#last = Infinity;
@@ -130,14 +143,14 @@ export class Races {
 }
 
 function countRaces(name: 'race' | 'any'): () => void {
-  const original = Reflect.get(Promise, name) as (runners: unknown) => unknown;
+  const original = Reflect.get(Promise, name) as (promises: unknown) => unknown;
   const wrapper = wrapInvisibly(original, {
     apply: (_, self, [given]) => {
       const races = currentHandler()?.owner.races;
       if (races === undefined || !Array.isArray(given)) return original.call(self, given);
-      const runners = given.map((runner: unknown) => Promise.resolve(runner));
-      races.follow(runners, name === 'race');
-      return original.call(self, runners);
+      const promises = given.map((promise: unknown) => Promise.resolve(promise));
+      races.follow(promises, name === 'race');
+      return original.call(self, promises);
     },
   });
   Reflect.set(Promise, name, wrapper);

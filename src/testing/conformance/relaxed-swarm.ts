@@ -3,44 +3,45 @@ import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import type { ProcessDeclaration } from '../../protocol/model.ts';
 import { drawFraction, hashText } from '../../base/random.ts';
 import { pickByWeight, weighKind, type WeightRange } from '../../searches/walks/weights.ts';
-import { findRestarts } from './lone-chart.ts';
-import type { LooseAction, LooseProcess, LooseRun } from './loose-run.ts';
+import { findRestarts } from './standalone-chart.ts';
+import type { RelaxedAction, RelaxedProcess, RelaxedRun } from './relaxed-run.ts';
 
 /** A run ends after this many actions in a row that change no state. */
 const idleActionsMax = 20;
-/** The factor for actions that should happen only if nothing else can. */
+/** The weight factor for actions that should happen only if no other action is enabled. */
 const calm = 0.002;
 
 const weightRanges = {
   deliver: { from: 1, to: 1, avoided: { below: 0.1, weight: 0.05 } },
   timeout: { from: 0.5, to: 0.05 },
-  // Without one of two competing stimuli, all processes choose the same.
+  // Some runs nearly disable a type of stimulus. If two stimuli compete, all processes then get the same one.
   stimulus: { from: 2, to: 0.1, avoided: { above: 0.6, weight: 0.02 } },
 } satisfies Record<string, WeightRange>;
 
 /**
- * Chooses the actions of a loose run. As in `Swarm`, the weights differ from run to run, and from phase to phase.
+ * Chooses the actions of a {@link RelaxedRun}. As in `Swarm`, the weights differ from run to run, and from phase to
+ * phase.
  *
- * A bug that needs several things at one process is rare if they happen anywhere. So each run has a focus: an implemented
- * process that gets most timeouts, stimuli and faults.
+ * A bug that needs several events at one process rarely shows if events are spread evenly. So each run has a focus: an
+ * implemented process that gets most timeouts, stimuli and faults.
  */
-export class LooseSwarm {
-  readonly #run: LooseRun;
+export class RelaxedSwarm {
+  readonly #run: RelaxedRun;
   readonly #seed: number;
   readonly #faultWeight: number;
-  readonly #tested: readonly LooseProcess[];
-  readonly #restarting: readonly LooseProcess[];
-  readonly #focus: LooseProcess;
+  readonly #tested: readonly RelaxedProcess[];
+  readonly #restarting: readonly RelaxedProcess[];
+  readonly #focus: RelaxedProcess;
   readonly #fractions = new Map<string, number>();
   /** For each process, the stimuli and timers that have left its present state unchanged. */
   readonly #idle = new Map<string, Set<string>>();
   /** The process whose state the last action has changed. */
-  #changed: LooseProcess | undefined;
+  #changed: RelaxedProcess | undefined;
   #idleCount = 0;
   #phase: Phase;
 
   constructor(
-    run: LooseRun,
+    run: RelaxedRun,
     seed: number,
     isTested: (process: ProcessDeclaration) => boolean,
     faultWeight: number,
@@ -49,8 +50,9 @@ export class LooseSwarm {
     this.#run = run;
     this.#seed = seed;
     this.#faultWeight = faultWeight;
-    // Most runs open calmly, because a protocol must succeed before there is anything to lose.
-    const opening = { actionsLeft: 80 * this.#draw('opening'), unrest: calm, apart: [] };
+    // Most runs begin with few timeouts and faults, because the protocol must make progress before a fault can destroy
+    // anything.
+    const opening = { actionsLeft: 80 * this.#draw('opening'), timerFactor: calm, isolated: [] };
     this.#phase = this.#draw('calm') < 0.7 ? opening : this.#drawPhase(seed);
     this.#tested = processes.filter(({ chart }) => isTested(chart.declaration));
     this.#restarting = processes.filter(({ chart: { declaration } }) => {
@@ -71,15 +73,16 @@ export class LooseSwarm {
     if (action?.kind !== 'duplicate') this.#phase.actionsLeft -= 1;
     if (this.#phase.actionsLeft <= 0 || this.#idleCount === idleActionsMax / 2)
       this.#phase = this.#drawPhase(order);
-    // A process that is cut off right after a broadcast leaves half-done work, which the others must undo or finish.
+    // Isolating a process right after it broadcasts leaves half-done work, which the other processes must undo or
+    // finish.
     const mayCut =
-      changed !== undefined && step!.emissions.length > 1 && this.#phase.apart.length === 0;
+      changed !== undefined && step!.emissions.length > 1 && this.#phase.isolated.length === 0;
     if (mayCut && drawFraction(order, 14) < 0.5 * this.#draw('cuts'))
-      this.#phase = { ...this.#drawPhase(order), apart: [changed.id] };
+      this.#phase = { ...this.#drawPhase(order), isolated: [changed.id] };
     return this.#idleCount < idleActionsMax;
   }
 
-  #take(action: LooseAction | undefined): LocalStep | undefined {
+  #take(action: RelaxedAction | undefined): LocalStep | undefined {
     const process =
       action && 'process' in action ? this.#run.processes.get(action.process) : undefined;
     const before = process?.state?.key;
@@ -96,14 +99,14 @@ export class LooseSwarm {
     const isSplit = drawFraction(order, 11) < 0.7;
     return {
       actionsLeft: 5 + 35 * drawFraction(order, 12),
-      unrest: drawFraction(order, 13) < 0.6 ? calm : 1,
-      apart: [...this.#run.processes.keys()].filter(
+      timerFactor: drawFraction(order, 13) < 0.6 ? calm : 1,
+      isolated: [...this.#run.processes.keys()].filter(
         (id) => isSplit && drawFraction(order, hashText(id)) < 0.35,
       ),
     };
   }
 
-  /** A number from 0 to 1 that stays the same throughout the run. */
+  /** A random number from 0 to 1 for a named setting, constant throughout the run. */
   #draw(name: string): number {
     return this.#fractions.getOrInsertComputed(name, () =>
       drawFraction(this.#seed, hashText(name)),
@@ -114,12 +117,14 @@ export class LooseSwarm {
     return fraction < Math.min(0.4, share * this.#faultWeight);
   }
 
-  /** Restarts mostly come right after a change, or when the protocol has come to rest. */
-  #chooseRestart(order: number): LooseAction | undefined {
+  /**
+   * Randomly decides on a restart. Restarts are most likely right after a state change, or when the protocol is idle.
+   */
+  #chooseRestart(order: number): RelaxedAction | undefined {
     const midway =
       (this.#changed ? 0.15 : 0.03) *
       0.03 ** this.#draw('restarts') *
-      (this.#phase.unrest === calm ? 0.3 : 1);
+      (this.#phase.timerFactor === calm ? 0.3 : 1);
     if (
       !this.#isFaultDue(
         this.#idleCount > idleActionsMax / 4 ? 0.08 : midway,
@@ -137,14 +142,15 @@ export class LooseSwarm {
       : undefined;
   }
 
-  #chooseDuplicate(order: number): LooseAction | undefined {
+  #chooseDuplicate(order: number): RelaxedAction | undefined {
     if (!this.#isFaultDue(0.1 + 0.3 * this.#draw('duplicates'), drawFraction(order, 3)))
       return undefined;
     const changed = this.#changed;
     const anyOne =
       drawFraction(order, 4) < 0.6 ? this.#focus : pickOne(this.#tested, drawFraction(order, 5))!;
     const { received } = changed && this.#tested.includes(changed) ? changed : anyOne;
-    // A rare type of message comes again as often as a common one, and a recent message more often than an old one.
+    // Choose the type first, so that rare types are duplicated as often as common types. Within a type, prefer recent
+    // messages.
     const type = pickOne(
       [...new Set(received.map(({ message }) => message.type))],
       drawFraction(order, 6),
@@ -156,9 +162,9 @@ export class LooseSwarm {
     return again && { ...again, kind: 'duplicate' };
   }
 
-  #chooseProgress(order: number): LooseAction | undefined {
+  #chooseProgress(order: number): RelaxedAction | undefined {
     const run = this.#run;
-    const actions: LooseAction[] = [...run.listArrivals(), ...run.listTimeouts()];
+    const actions: RelaxedAction[] = [...run.listArrivals(), ...run.listTimeouts()];
     if (run.isTimed) actions.push({ kind: 'tick' });
     for (const { id, chart, state } of run.processes.values()) {
       for (const event of state ? chart.listStimuli(state) : [])
@@ -168,32 +174,32 @@ export class LooseSwarm {
     return actions[pickByWeight(weights, drawFraction(order, 8))];
   }
 
-  #weigh(action: LooseAction): number {
-    const { unrest, apart } = this.#phase;
+  #weigh(action: RelaxedAction): number {
+    const { timerFactor, isolated } = this.#phase;
     if ('from' in action) {
-      if (apart.includes(action.from) !== apart.includes(action.process)) return calm ** 3;
+      if (isolated.includes(action.from) !== isolated.includes(action.process)) return calm ** 3;
       return weighKind(weightRanges.deliver, this.#draw(action.message.type));
     }
-    if (action.kind !== 'timeout' && action.kind !== 'stimulus') return 0.05 * unrest;
+    if (action.kind !== 'timeout' && action.kind !== 'stimulus') return 0.05 * timerFactor;
     const name = nameOf(action);
     const focus = action.process === this.#focus.id ? 1 : 0.2 ** this.#draw('others');
     const isIdle = this.#idle.get(action.process)?.has(name) === true;
     const weight = focus * weighKind(weightRanges[action.kind], this.#draw(name));
-    if (action.kind === 'timeout') return (isIdle ? 0.2 : 1) * weight * unrest;
-    return isIdle ? 0.02 * weight * unrest : weight;
+    if (action.kind === 'timeout') return (isIdle ? 0.2 : 1) * weight * timerFactor;
+    return isIdle ? 0.02 * weight * timerFactor : weight;
   }
 }
 
-/** Consecutive actions that are chosen in the same way. */
+/** A stretch of a run in which the weights of actions and the network partition stay the same. */
 interface Phase {
   actionsLeft: number;
-  /** The factor for timers: 1, or {@link calm}. */
-  readonly unrest: number;
-  /** The processes whose messages to and from the others are held back. */
-  readonly apart: readonly string[];
+  /** The weight factor for timeouts and ticks: 1, or {@link calm} to make them rare. */
+  readonly timerFactor: number;
+  /** One side of a network partition: messages between these processes and the rest are delayed. */
+  readonly isolated: readonly string[];
 }
 
-function nameOf(action: LooseAction & { readonly kind: 'stimulus' | 'timeout' }): string {
+function nameOf(action: RelaxedAction & { readonly kind: 'stimulus' | 'timeout' }): string {
   return action.kind === 'timeout' ? action.timer : action.event.type;
 }
 

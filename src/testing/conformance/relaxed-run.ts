@@ -15,44 +15,44 @@ import type { ProcessId } from '../../protocol/role.ts';
 import { networkBetween } from '../../protocol/server.ts';
 import { describeUnseenCrash } from './driven-process.ts';
 import { describeCrash, expectedStepOf, type Cause, type ExpectedStep } from './local-steps.ts';
-import { findRestarts, type LoneChart } from './lone-chart.ts';
+import { findRestarts, type StandaloneChart } from './standalone-chart.ts';
 
-/** An action of a loose run. A restart includes its crash. */
-export type LooseAction =
-  LooseMessage | Extract<Action, { readonly kind: 'timeout' | 'stimulus' | 'restart' | 'tick' }>;
+/** An action of a {@link RelaxedRun}. A restart includes the crash before it. */
+export type RelaxedAction =
+  RelaxedMessage | Extract<Action, { readonly kind: 'timeout' | 'stimulus' | 'restart' | 'tick' }>;
 
-/** A message that was sent, as the action that delivers it for the first time, or again. */
-interface LooseMessage {
+/** The action that delivers a sent message, either for the first time or as a duplicate. */
+interface RelaxedMessage {
   readonly kind: 'deliver' | 'duplicate';
   readonly process: ProcessId;
   readonly from: ProcessId;
   readonly message: EventData;
-  /** Equal for equal messages between the same processes. */
+  /** Identifies the message by its sender, receiver and content. */
   readonly key: string;
   readonly isOrdered: boolean;
   readonly sentMs: number;
 }
 
-/** One process of a loose run. */
-export interface LooseProcess {
+/** One process of a {@link RelaxedRun}. */
+export interface RelaxedProcess {
   readonly id: ProcessId;
-  readonly chart: LoneChart;
+  readonly chart: StandaloneChart;
   readonly input: unknown;
-  /** Undefined if the chart has thrown in its start. */
+  /** The process's current state. Undefined if its chart threw an error when it started. */
   state: LocalState | undefined;
-  /** In the order in which they were started. */
+  /** The running timers, in the order in which they were started. */
   timers: readonly { readonly id: string; readonly name: string; readonly dueMs: number }[];
-  /** The distinct messages that it has received and that may arrive again, the newest last. */
-  readonly received: LooseMessage[];
+  /** The distinct messages that the process has received and that may arrive again as duplicates, newest last. */
+  readonly received: RelaxedMessage[];
   readonly history: TakenStep[];
 }
 
 interface TakenStep {
-  /** How many actions the run had after it. */
+  /** The number of actions in the run, up to and including this step. */
   readonly actionCount: number;
   readonly cause: Cause;
   readonly now: number | undefined;
-  /** Undefined for a crash. */
+  /** The chart's step. Undefined for a crash. */
   readonly step: LocalStep | undefined;
 }
 
@@ -66,19 +66,19 @@ interface TakenStep {
  * Cost: one step of a chart per action. A transition system computes all possible steps in each state, which takes
  * about twenty times as long for five Raft servers.
  */
-export class LooseRun {
+export class RelaxedRun {
   readonly model: Model;
-  readonly processes: ReadonlyMap<ProcessId, LooseProcess>;
-  readonly actions: LooseAction[] = [];
-  /** What has happened although the model rules it out, in words. */
+  readonly processes: ReadonlyMap<ProcessId, RelaxedProcess>;
+  readonly actions: RelaxedAction[] = [];
+  /** Descriptions of the faults in this run that the model doesn't allow, such as "a duplicated message". */
   readonly undeclared = new Set<string>();
   readonly isTimed: boolean;
-  readonly #inFlight: LooseMessage[] = [];
+  readonly #inFlight: RelaxedMessage[] = [];
   readonly #faults: { readonly kind: string; readonly id: ProcessId }[] = [];
   #ms = 0;
 
   /** @param initial - An index into the model's `starts`. */
-  constructor(model: Model, charts: readonly LoneChart[], initial: number) {
+  constructor(model: Model, charts: readonly StandaloneChart[], initial: number) {
     this.model = model;
     this.isTimed = model.time.timeouts === 'timed';
     this.processes = new Map(
@@ -96,7 +96,7 @@ export class LooseRun {
   }
 
   /** The messages that can arrive next for the first time. */
-  listArrivals(): readonly LooseMessage[] {
+  listArrivals(): readonly RelaxedMessage[] {
     const queues = new Set<string>();
     return this.#inFlight.filter(
       ({ isOrdered, from, process }) =>
@@ -105,9 +105,9 @@ export class LooseRun {
   }
 
   /** The timers that can fire next. */
-  listTimeouts(): readonly LooseAction[] {
+  listTimeouts(): readonly RelaxedAction[] {
     const nextMs = this.isTimed ? this.#findNextDeadline() : undefined;
-    const actions: LooseAction[] = [];
+    const actions: RelaxedAction[] = [];
     for (const { id: process, timers } of this.processes.values()) {
       const next = timers.find(({ dueMs }) => dueMs === nextMs);
       for (const timer of timers) {
@@ -127,12 +127,12 @@ export class LooseRun {
   }
 
   /** Takes an action of another run, if it is possible here. A message may have another payload now, such as a lower term. */
-  retake(action: LooseAction): void {
+  retake(action: RelaxedAction): void {
     const found = this.#findLike(action);
     if (found !== undefined) this.take(found);
   }
 
-  #findLike(action: LooseAction): LooseAction | undefined {
+  #findLike(action: RelaxedAction): RelaxedAction | undefined {
     if (action.kind === 'tick' || action.kind === 'restart') return action;
     if (action.kind === 'timeout')
       return this.listTimeouts().find((other) => isAlike(other, action));
@@ -155,7 +155,7 @@ export class LooseRun {
   }
 
   /** Takes a possible action. Returns the step of the chart, or undefined if there is none. */
-  take(action: LooseAction): LocalStep | undefined {
+  take(action: RelaxedAction): LocalStep | undefined {
     if (action.kind === 'tick') return this.#tick(action);
     const process = this.processes.get(action.process)!;
     if (process.state === undefined) return undefined;
@@ -174,11 +174,11 @@ export class LooseRun {
     return step;
   }
 
-  #defers({ from, process: to }: Pick<LooseMessage, 'from' | 'process'>): boolean {
+  #defers({ from, process: to }: Pick<RelaxedMessage, 'from' | 'process'>): boolean {
     return networkBetween(this.model, { from, to }).ignored === 'deferred';
   }
 
-  #tick(action: LooseAction): undefined {
+  #tick(action: RelaxedAction): undefined {
     const ms = this.#ms + (this.model.time.tick ?? 1);
     if (ms > this.#findNextDeadline()) return;
     this.actions.push(action);
@@ -197,7 +197,7 @@ export class LooseRun {
     return hasClocks(this.model) ? startTime + ms : undefined;
   }
 
-  #noteUndeclared({ id, chart: { declaration } }: LooseProcess, action: LooseAction): void {
+  #noteUndeclared({ id, chart: { declaration } }: RelaxedProcess, action: RelaxedAction): void {
     const { model } = this;
     const count = (kind: 'crash' | 'duplicate', one: string, many: string) => {
       if (isInherent(model, kind)) return;
@@ -220,23 +220,23 @@ export class LooseRun {
     }
   }
 
-  #remove({ received }: LooseProcess, delivered: LooseMessage): void {
+  #remove({ received }: RelaxedProcess, delivered: RelaxedMessage): void {
     this.#inFlight.splice(this.#inFlight.indexOf(delivered), 1);
-    // A message to the sender itself crosses no network.
+    // Only unordered links duplicate messages, and a message from a process to itself crosses no link.
     if (delivered.isOrdered || delivered.from === delivered.process) return;
     if (!received.some(({ key }) => key === delivered.key)) received.push(delivered);
   }
 
-  #record({ history }: LooseProcess, cause: Cause, step: LocalStep | undefined): void {
+  #record({ history }: RelaxedProcess, cause: Cause, step: LocalStep | undefined): void {
     history.push({ actionCount: this.actions.length, cause, now: this.#dateAt(this.#ms), step });
   }
 
-  #apply(process: LooseProcess, cause: Cause, step: LocalStep): void {
+  #apply(process: RelaxedProcess, cause: Cause, step: LocalStep): void {
     const { next, emissions, timersBefore, timersStarted } = step;
     this.#record(process, cause, step);
     if (!step.taken && cause.kind === 'receive') return;
     process.state = next;
-    // A timer that goes on may have another id after the step.
+    // A timer that keeps running may have a different id after the step.
     const kept = process.timers.map(
       ({ id, dueMs }) => [next.timers[timersBefore.indexOf(id)], dueMs] as const,
     );
@@ -273,7 +273,7 @@ export class LooseRun {
   }
 
   /** The local walk of a process: its own steps, one for each entry of its history. */
-  listSteps({ id, chart, history }: LooseProcess): readonly ExpectedStep[] {
+  listSteps({ id, chart, history }: RelaxedProcess): readonly ExpectedStep[] {
     const mayCrash = findRestarts(this.model, chart.declaration) === 'declared';
     return history.map(({ actionCount, cause, now, step }) => {
       if (step === undefined)
@@ -284,7 +284,10 @@ export class LooseRun {
   }
 }
 
-/** Data that only the constraint bounds can double in every step. So a walk takes no step to more values than this, or to a timer that Node can't run. */
+/**
+ * Limits for a step of a walk: the number of values in its data, and the longest delay that Node supports. Walks ignore
+ * the protocol's constraint, so data could otherwise double in every step.
+ */
 const valuesMax = 2000;
 const delayMaxMs = 2 ** 31 - 1;
 
@@ -311,16 +314,18 @@ const hasOutgrown = memoize(({ next, emissions }: LocalStep): boolean => {
   );
 });
 
-/** Cached steps emit the same objects again. */
+/**
+ * Splits an emitted event into receiver, message and JSON. Memoized, because cached steps emit the same objects again.
+ */
 const readEmitted = memoize((event: EventData) => {
   const { to, from: _, ...message } = transportedCopy(event);
   return { to, message, json: JSON.stringify(event) };
 });
 
-/** The cause of a step, with a key for `LoneChart.takeCached`. */
+/** The cause of a step, with a key for `StandaloneChart.takeCached`. */
 function describeCause(
-  { chart, input, state }: LooseProcess,
-  action: Exclude<LooseAction, { readonly kind: 'tick' }>,
+  { chart, input, state }: RelaxedProcess,
+  action: Exclude<RelaxedAction, { readonly kind: 'tick' }>,
 ): { readonly cause: Cause; readonly key: unknown } {
   switch (action.kind) {
     case 'restart':

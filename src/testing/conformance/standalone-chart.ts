@@ -13,12 +13,12 @@ import { transportedCopy } from '../../protocol/values/copies.ts';
 import { durablePart, restartInput } from '../../protocol/role.ts';
 import type { Cause, Chart } from './local-steps.ts';
 
-/** Computes single steps of a process, whether or not the model has them. */
-export class LoneChart {
+/** Computes single steps of a process's chart outside the model, including steps that the model can't reach. */
+export class StandaloneChart {
   readonly declaration: ProcessDeclaration;
   readonly vocabulary: Vocabulary;
   readonly #stepper: Stepper;
-  /** By the form of a state, and the key of a cause. */
+  /** The cache of steps, by the `form` of the source state and then by the key of the cause. */
   readonly #known = new Map<number | undefined, Map<unknown, LocalStep | undefined>>();
 
   /** @param steppers - Lets processes share the preparation of their chart. */
@@ -31,7 +31,10 @@ export class LoneChart {
       .as(id, declaration);
   }
 
-  /** Undefined for a crash, for a timer that isn't running, and if the chart throws: it was not written for this step. */
+  /**
+   * Computes the step for a cause. Undefined for a crash, for a timer that isn't running, and if the chart throws
+   * because it wasn't written for this step.
+   */
   take(from: LocalState | undefined, cause: Cause, now: number | undefined): LocalStep | undefined {
     const trigger = this.#findTrigger(from, cause);
     if (trigger === undefined) return undefined;
@@ -64,7 +67,7 @@ export class LoneChart {
     return timer && { kind: 'timer', id: timer.id };
   }
 
-  /** The chart may ignore them. */
+  /** The stimuli that the role offers in a state, including those that the chart would ignore. */
   listStimuli({ snapshot }: LocalState): readonly EventData[] {
     return (
       unlessRejected(() => stimuliIn(this.declaration, snapshot) as readonly EventData[]) ?? []
