@@ -18,14 +18,17 @@ import type { VariableFindings } from '../../engine/audit/variable-audit.ts';
 import { packageFolder } from '../../base/package-files.ts';
 import type { Model } from '../../protocol/model.ts';
 
-/** What the scripts that the runtime has loaded tell about a model, as in a test, where they can't be loaded again. */
+/**
+ * What the inspector reveals about a model's loaded scripts. Used in tests, where the modules can't be reloaded for
+ * comparison.
+ */
 export interface LoadedScripts {
-  /** The variables around the model's functions before the search. */
+  /** The closure and module variables that the model's functions can reach, as they were before the search. */
   readonly before: OuterState;
   readonly isUsers: IsUsers;
   /** Whether a write to frozen data may go unnoticed: it throws nothing inside `try` or outside strict mode. */
   readonly mayHideWrites: boolean;
-  /** What only a fresh copy of the modules could rule out, given the variables after the search. */
+  /** The variables and files whose effect on the search can't be ruled out without reloading the modules. */
   readonly blindSpots: (after: OuterState) => Omit<VariableFindings, 'assumed'>;
 }
 
@@ -52,14 +55,16 @@ export function readLoadedScripts(model: Model): LoadedScripts | undefined {
 
 type ScriptOf = (code: object) => LoadedScript | undefined;
 
-/** Each function takes a session of the inspector, and a package can have thousands. */
+/**
+ * The most functions to inspect for one import from a package. Each function costs an inspector session, and a package
+ * can have thousands.
+ */
 const packageFunctionsMax = 40;
 
 /**
- * Notes the variables around the functions that a model uses from packages. Many packages have harmless caches, so a write
- * there is no condition of the verdict.
- *
- * @returns A function that names those of the functions that may keep a state.
+ * Records the closure variables of the package functions that a model uses. Many packages have harmless caches, so a
+ * write to such a variable doesn't make the verdict conditional.
+ * @returns A function that lists the names of the package functions that may be stateful.
  */
 function watchPackages({ functions }: OuterState, scriptOf: ScriptOf): () => readonly string[] {
   const isOfPackage = (code: object) => {
@@ -90,7 +95,10 @@ function watchPackages({ functions }: OuterState, scriptOf: ScriptOf): () => rea
       .map(({ name }) => name);
 }
 
-/** Looks at the user's scripts among these, and at those whose names they mention, as an import does. */
+/**
+ * The names of the user's files that may read a clock or a random number while they load. Checks the given scripts and,
+ * transitively, the files that they seem to import.
+ */
 function unsteadyFilesAmong(scripts: readonly (LoadedScript | undefined)[]): readonly string[] {
   const reached = new Set(scripts.filter(isUsersScript));
   const files = knownScripts().filter(
@@ -112,14 +120,20 @@ function isUsersScript(script: LoadedScript | undefined): script is LoadedScript
   return !/^node:|[\\/]node_modules[\\/]/.test(script.path);
 }
 
-/** A linked package isn't in `node_modules`. Its examples count as the user's code. */
+/**
+ * Whether a script is part of Faultline, which isn't in `node_modules` if it is linked. Faultline's examples count as
+ * the user's code.
+ */
 function isOwnScript(script: LoadedScript | undefined): boolean {
   if (script?.path.startsWith(join(packageFolder, 'specs', 'examples') + sep)) return false;
   const folders = ['dist', 'src', 'specs'].map((name) => join(packageFolder, name) + sep);
   return folders.some((folder) => script?.path.startsWith(folder));
 }
 
-/** The variables with a clock or a source of random values. Only the command line can replace these before they are imported. */
+/**
+ * The names of the variables that hold a built-in clock or random function, such as `Date.now`. Only the command line
+ * can replace such a function before a module saves it.
+ */
 function clocksIn({ functions }: OuterState, scriptOf: ScriptOf): readonly string[] {
   return [...functions].flatMap(([code, name]) => {
     const isOfNode = isNative(code) || scriptOf(code)?.path.startsWith('node:') === true;

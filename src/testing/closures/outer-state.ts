@@ -26,11 +26,14 @@ export interface OuterState {
   readonly written: ReadonlySet<string>;
   /** The variables with an object that hides its data, such as a generator or an instance from a package. */
   readonly opaque: ReadonlySet<string>;
-  /** The functions of the model and the helpers that they can reach, each with the variable that holds it, if any. */
+  /**
+   * The functions of the model and the helpers that they can reach. Each maps to the name of the variable that holds
+   * it, if any.
+   */
   readonly functions: ReadonlyMap<object, string | undefined>;
 }
 
-/** Whether a function or class is the user's. Those of packages aren't followed. */
+/** Whether a function or class is the user's own code. The variables of functions from packages aren't inspected. */
 export type IsUsers = (code: object) => boolean;
 
 /**
@@ -43,7 +46,7 @@ export function readOuterState(model: Model, isUsers: IsUsers): OuterState {
 }
 
 /**
- * Like {@link readOuterState}, from any functions.
+ * Like {@link readOuterState}, but starts from the given functions.
  *
  * @param followedMax - If there are more functions to follow, the state counts as opaque.
  */
@@ -65,7 +68,7 @@ export function readStateAround(
   return reader;
 }
 
-/** The values of some variables, and those of them that are known to be written to. */
+/** The values of some variables, and the names of the variables that code is known to write to. */
 export type OuterValues = Pick<OuterState, 'values' | 'written'>;
 
 /**
@@ -96,7 +99,10 @@ export function writtenBetween(before: OuterValues, after: OuterValues): readonl
   return [...new Set([...after.written, ...changed])];
 }
 
-/** Gives `globalThis` back the properties that it had. A fresh copy of a program begins with them. */
+/**
+ * Resets the properties of `globalThis` to saved values, so that a reloaded spec starts with the same globals as the
+ * first load.
+ */
 export function restoreGlobals(values: Readonly<Record<string, unknown>>): void {
   const globals = globalThis as Record<string, unknown>;
   for (const key of Object.keys(globalValues())) {
@@ -107,7 +113,7 @@ export function restoreGlobals(values: Readonly<Record<string, unknown>>): void 
   }
 }
 
-/** The properties of `globalThis` that are no getters. */
+/** The writable data properties of `globalThis`, except functions. */
 export function globalValues(): Readonly<Record<string, unknown>> {
   const all = Object.entries(Object.getOwnPropertyDescriptors(globalThis));
   return Object.fromEntries(
@@ -124,13 +130,16 @@ class OuterReader implements OuterState {
   readonly functions = new Map<object, string | undefined>();
   readonly #isUsers: IsUsers | undefined;
   readonly #objectsMax: number;
-  /** Each object is read once, under the name by which it is first reached. It is numbered among those of that name. */
+  /**
+   * An id for each object that has been read: the variable through which it was first reached, and a number, as in
+   * `#cache 2`.
+   */
   readonly #seen = new Map<object, string>();
   readonly #counts = new Map<string, number>();
 
   /**
    * @param isUsers - Without it, functions and instances count as constants.
-   * @param objectsMax - Objects beyond this number hide their data.
+   * @param objectsMax - The most objects to read. Further objects count as opaque.
    */
   constructor(isUsers: IsUsers | undefined, objectsMax: number) {
     this.#isUsers = isUsers;
@@ -215,14 +224,15 @@ class OuterReader implements OuterState {
 }
 
 /**
- * Whether a variable gives Istanbul's counters, and a function only increments them. A name proves nothing, because the user
- * can choose the same one. So the counters must be in the global table from which coverage is reported.
+ * Whether a variable is the getter of Istanbul's coverage counters, and a function only uses it to increment them. A
+ * name proves nothing, because the user can choose the same one. So the counters must be in the global table from which
+ * coverage is reported.
  */
 function isCoverageCounter(code: object, name: string, value: unknown): boolean {
   if (typeof value !== 'function' || !onlyCountsIn(code, name)) return false;
   const getter = parseFunction(value);
   const result = getter?.results[0];
-  // The nodes of `function () { return actualCoverage; }`, which can't do anything else.
+  // Istanbul's getter is `function () { return actualCoverage; }`, which has four syntax nodes and no side effects.
   if (getter?.nodes.length !== 4 || result?.type !== 'Identifier') return false;
   const counters = closureVariable(value, result.name);
   return coverageTables.some((table) =>
@@ -239,7 +249,9 @@ function isTagged(value: object): boolean {
   return Symbol.toStringTag in value;
 }
 
-/** Test runners and compilers turn an import into a member of such an object. */
+/**
+ * Whether a value is a module namespace. Test runners and compilers turn an imported name into a member of a namespace.
+ */
 function isNamespace(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return false;
   return Reflect.get(value, Symbol.toStringTag) === 'Module' || '__esModule' in value;
@@ -250,14 +262,19 @@ function fieldsOf(value: object): readonly unknown[] {
   return Object.keys(value).flatMap((key) => [key, fieldOf(value, key)]);
 }
 
-/** The value of a field. Of a getter, its function: calling it could change something. */
+/**
+ * The value of a field. For a getter, returns the getter function itself, because calling it could have side effects.
+ */
 function fieldOf(object: object, key: string): unknown {
   const field: { readonly get?: object; readonly value?: unknown } =
     Object.getOwnPropertyDescriptor(object, key) ?? {};
   return field.get ?? field.value;
 }
 
-/** The members of a module or record that a function names. Undefined if it may use others, too. */
+/**
+ * The members that a function reads from a module or record, such as `b` for `a.b`. Undefined if the function may use
+ * other members, too.
+ */
 function membersUsed(code: object, name: string, value: unknown): readonly string[] | undefined {
   const isModule = value === globalThis || isNamespace(value);
   if (!isModule && (Object(value) !== value || types.isProxy(value) || !isData(value)))
@@ -273,7 +290,7 @@ function membersUsed(code: object, name: string, value: unknown): readonly strin
     if (key === undefined || isModule) return key !== undefined;
     const field = Object.getOwnPropertyDescriptor(value, key);
     if (field === undefined || !('value' in field)) return false;
-    // A method can reach the whole record.
+    // A method that uses `this` can reach the whole record.
     return parseFunction(field.value)?.nodes.every(({ type }) => type !== 'ThisExpression') ?? true;
   };
   return keys.every(isAlone) ? [...new Set(keys)] : undefined;

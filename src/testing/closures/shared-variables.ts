@@ -53,14 +53,14 @@ function statesToCompare({ machine }: Protocol): number {
 
 /** A spec file whose charts must not depend on variables of its modules. */
 export interface WatchedFile {
-  /** As the user typed it. */
+  /** The path as the user typed it. */
   readonly path: string;
   readonly protocol: Protocol;
   /** Reloads all modules of the spec, and returns the same protocol from them. */
   readonly freshCopy: () => Promise<Protocol>;
   /** Any function at the top level of the spec. By default, errors don't name the variables. */
   readonly scope?: (() => unknown) | undefined;
-  /** The code of its modules. By default, the variables of closures aren't looked for. */
+  /** The source code of the spec's modules. Without it, closure variables aren't inspected. */
   readonly code?: string | undefined;
 }
 
@@ -75,12 +75,12 @@ export interface WatchedFile {
 export class SharedVariables implements VariableAudit {
   readonly #file: WatchedFile | undefined;
   readonly #loaded: Loaded | undefined;
-  /** The roles whose inputs have another random number in each copy of the modules. */
+  /** The roles whose input contains a random number that changes each time the spec is loaded. */
   readonly #randomInputs = new Set<string>();
   /** The first steps of each process and monitor. */
   #first: readonly (readonly RetakenStep[])[] = [];
 
-  /** @param file - Without it, as in a test, no steps are compared. */
+  /** @param file - The spec file to reload. Without it, as in a test, steps aren't compared with a fresh copy. */
   constructor(file?: WatchedFile) {
     this.#file = file;
     if (file === undefined) return;
@@ -89,12 +89,14 @@ export class SharedVariables implements VariableAudit {
     const variables = readModuleVariables(scope);
     const model = defaultModel(protocol);
     this.#loaded = { globals, variables, model, outer: this.#outerState(model) };
-    // A chart's own code doesn't show that a helper swallows the error of a write. A single machine may write.
+    // A helper may catch the error of a write to frozen data, which the chart's own code doesn't show. Writes are
+    // allowed when a single machine is checked.
     if (protocol.machine === undefined && moduleHidesWrites(code)) noticeAllWrites();
   }
 
   /**
-   * Compares the first steps with those of fresh copies. Call it once, after the file is loaded.
+   * Checks that the model's first steps give the same results in reloaded copies of the spec. Call it once, after the
+   * file is loaded.
    *
    * @throws FaultlineError `FL214`.
    *
@@ -129,13 +131,14 @@ export class SharedVariables implements VariableAudit {
   }
 
   /**
-   * Compares the steps of a search if a variable has changed since the spec was loaded, and otherwise the first steps.
+   * After a search, checks again that no step depends on a variable. If a variable has changed, this repeats the
+   * search's steps in reloaded copies of the spec. Otherwise it only repeats the first steps.
    *
    * Cost: a few milliseconds if no variable has changed, and otherwise up to twice the search.
    */
   async #requireNoneAfter(searched: WatchedSearch, written: readonly string[]): Promise<void> {
     const { model, ending, distinctStates, isRandom, stateSlots } = searched;
-    // A search that has filled the memory leaves none for a comparison.
+    // A search that has filled the memory leaves no room for a comparison.
     if (ending === 'interrupted' || ending === 'bytesMax') return;
     if (this.#changed(written).length > 0) {
       // The tables of a search may lack the steps that a reduction has left out.
@@ -143,19 +146,22 @@ export class SharedVariables implements VariableAudit {
       const tables = ofRuns ?? explore(model, Math.min(statesMax, distinctStates));
       if (tables !== undefined) await this.#compare(tables, written);
     } else if (model.protocol.machine === undefined) {
-      // Private fields can't be read, and a helper may write to its argument.
+      // State may have changed unnoticed: private fields can't be read, and a helper may write to its argument.
       const step = this.#first.flatMap(allSteps).find(isDifferentNow);
       if (step !== undefined) throw dependsOn([], step, 'after the check');
     }
   }
 
-  /** The variables of the spec's modules that have changed since they were loaded, and some others. */
+  /** The names of the module variables that have changed since the spec was loaded, together with `written`. */
   #changed(written: readonly string[]): readonly string[] {
     const now = readModuleVariables(this.#file!.scope);
     return [...new Set([...writtenBetween(this.#loaded!.variables, now), ...written])];
   }
 
-  /** Undefined for a single machine, which may write. */
+  /**
+   * The variables that a model's functions can reach. Undefined when a single machine is checked, because it may write
+   * to variables.
+   */
   #outerState(model: Model | undefined): OuterState | undefined {
     const { code, protocol } = this.#file!;
     if (model === undefined || code === undefined || protocol.machine !== undefined)
@@ -183,7 +189,8 @@ export class SharedVariables implements VariableAudit {
       for (const index of order) {
         const step = findDifferentIn(copy, index, followed[index]!);
         if (step === undefined) continue;
-        // A machine may get a random first context when its file is loaded. The check then covers only that one.
+        // A machine's initial context may get a random value when its file is loaded. The check then covers only that
+        // initial context.
         if (machine === undefined || changed.length > 0 || step.trigger?.kind !== 'start')
           throw dependsOn(changed, step, `in a fresh copy of "${path}"`);
         machine.trial.fixedSources.add('the code of the first context');
@@ -212,19 +219,22 @@ export class SharedVariables implements VariableAudit {
   }
 }
 
-/** The variables of a file before any step. */
+/** The state of a spec file right after loading, before any step is taken. */
 interface Loaded {
   readonly globals: Readonly<Record<string, unknown>>;
   readonly variables: OuterValues;
-  /** The model with the default choices. Undefined if the check will reject them. */
+  /** The model with the default size and faults. Undefined if those defaults are invalid. */
   readonly model: Model | undefined;
-  /** The variables around its functions. */
+  /** The closure and module variables that the default model's functions can reach. */
   readonly outer: OuterState | undefined;
 }
 
-/** Without a fresh copy, only a write that looks like that of a cache is accepted, and some variables can't be watched. */
+/**
+ * Watches variables when the spec can't be reloaded, as in a test. Only writes that look like filling a cache are
+ * accepted, and some variables can't be watched.
+ */
 function watchWithoutCopy(model: Model): VariableWatch {
-  // A single machine may write.
+  // When a single machine is checked, it may write to variables.
   const isMachine = model.protocol.machine !== undefined;
   const scripts = isMachine ? undefined : readLoadedScripts(model);
   const wasOn = noticesAllWrites();
@@ -255,7 +265,10 @@ function defaultModel(protocol: Protocol): Model | undefined {
   }
 }
 
-/** The tables with the first states of a model. Undefined if the check itself will find an error. */
+/**
+ * Explores the first states of a model, and returns the tables of their local steps. Undefined if this throws an error
+ * that the check will report anyway.
+ */
 function explore(given: Model, states: number): StateSlots | undefined {
   const { protocol } = given;
   // The steps of a machine can be slow, and each is taken several times here.
@@ -263,12 +276,13 @@ function explore(given: Model, states: number): StateSlots | undefined {
   try {
     return withDefaultHorizon(given, (model) => {
       const run = new CheckRun({ ...model, properties: {} }, { statesMax: Math.min(states, most) });
-      // At the limit, the steps are a sample, and stay one if merged states are compared. That can take ten times as long.
+      // Stop at the state limit. Going on to compare merged states can take ten times as long, and the steps would
+      // still be only a sample.
       while (run.advance(states) && run.search.ending !== 'statesMax');
       return run.system.stateSlots;
     });
   } catch (error) {
-    // A constraint with a memory would behave differently the second time.
+    // A stateful constraint would behave differently in the real check, so report its error now.
     if (error instanceof FaultlineError && error.code === 'FL302') throw error;
     return undefined;
   }
