@@ -3,25 +3,31 @@ import type { LiveMessage } from './live-network.ts';
 import type { LiveRun, LiveStep } from './live-run.ts';
 import { listCauses } from './shrink.ts';
 
-/** Something that a failure uses, and that the author of the code may have ruled out. */
+/**
+ * A condition that a failing run needs, and that the code's author may assume never happens, such as message
+ * reordering.
+ */
 export interface BrokenAssumption {
   /** What happens in the run, as a sentence. */
   readonly says: string;
-  /** How to rule it out, as a sentence. */
+  /** A sentence that tells the user how to rule the condition out. */
   readonly advice: string;
-  /** The changes to the model that rule it out. Undefined if shrinking has already shown that the failure needs it. */
+  /**
+   * The changes to the model that rule the condition out. Undefined if shrinking has already shown that the failure
+   * needs the condition.
+   */
   readonly stricter?: Partial<Model>;
 }
 
 /** The usual causes of false alarms that occur in a shrunk and recorded run. */
 export function listBrokenAssumptions(run: LiveRun): readonly BrokenAssumption[] {
   const steps = listCauses(run);
-  return [findHastyTimer, findLoss, findOvertaking, findHeldMessage, findLostObservation].flatMap(
+  return [findEarlyTimer, findLoss, findOvertaking, findHeldMessage, findLostObservation].flatMap(
     (find) => find(run, steps) ?? [],
   );
 }
 
-function findHastyTimer(
+function findEarlyTimer(
   { live }: LiveRun,
   steps: readonly LiveStep[],
 ): BrokenAssumption | undefined {
@@ -74,7 +80,10 @@ function findLoss(run: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | 
   return { says, advice: adviseConnections(run) };
 }
 
-/** Shrinking turns most losses into messages that stay in flight while later ones arrive. */
+/**
+ * Finds a message that overtakes an earlier one. This also covers most losses, which shrinking turns into messages that
+ * are never delivered.
+ */
 function findOvertaking(run: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | undefined {
   const { live, snapshots } = run;
   if (live.model.network.order !== 'unordered') return undefined;

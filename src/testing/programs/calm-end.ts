@@ -10,23 +10,37 @@ import type { LiveModel } from './live-model.ts';
 import { LiveRun, type LiveRunOptions } from './live-run.ts';
 import type { LiveOffer } from './offers.ts';
 
-/** Without `calmMs`, goals get this many times the longest timer. */
+/** Without the option `calmMs`, liveness goals must be met within this multiple of the longest timer's delay. */
 const timerFactor = 10;
-/** They also get this time, or else this many steps. */
+/**
+ * Without the option `calmMs`, liveness goals get at least this much time, unless `calmStepsMin` steps are taken first.
+ */
 const calmMinMs = 30_000;
 const calmStepsMin = 20_000;
-/** Without `calmMs`, a calm end with more steps is given up. */
+/** Without the option `calmMs`, the final fault-free phase of a run is abandoned after this many steps. */
 const calmStepsMax = 100_000;
-/** Goals are met for good if they stay met for this many times the longest timer, or for this many steps. */
+/**
+ * A liveness goal counts as permanently met once it has held for this multiple of the longest timer's delay, or for
+ * `watchSteps` steps.
+ */
 const watchFactor = 3;
 const watchSteps = 50;
-/** Each run multiplies both by a random patience up to this. Most draw a low one, which keeps them fast. */
+/**
+ * Each run multiplies `watchFactor` and `watchSteps` by a random factor up to this. Most runs draw a small factor,
+ * which keeps them fast.
+ */
 const patienceMax = 100;
-/** Processes that take this many steps without waiting will probably never stop. Their messages then begin to take time. */
+/**
+ * Processes that take this many steps without time passing will probably never stop. From then on, time passes between
+ * their messages.
+ */
 const burstStepsMax = 2000;
-/** Such processes get at least this many steps, and no more than that if time can't pass. */
+/** Processes that never stop exchanging messages get at least this many steps. If time can't pass, they get no more. */
 const livelockSteps = 10_000;
-/** Without a timer, time passes in this many slices for fair stimuli, and for states that depend on the clock. */
+/**
+ * Without a timer to jump to, a period is divided into this many time steps if there are fair stimuli, or into
+ * `clockSlices` if a state depends on the clock.
+ */
 const stimulusSlices = 1000;
 const clockSlices = 30;
 
@@ -36,7 +50,10 @@ type Moment = NonNullable<LiveRun['calm']>;
 
 const isLasting = ({ kind }: Property) => kind === 'eventuallyAlways';
 
-/** Takes a whole run: the steps of `drive`, and then a calm end if a liveness property is sought. */
+/**
+ * Takes a whole run: the steps of `drive`, and then, if a liveness property is being checked, a final phase without
+ * faults.
+ */
 export function runCalmly(
   live: LiveModel,
   options: LiveRunOptions,
@@ -50,11 +67,12 @@ export function runCalmly(
 }
 
 /**
- * Ends a run calmly, and judges its liveness properties. Live code has no lassos, because its states can't be compared.
+ * The *calm end* of a run: a final phase without faults, in which liveness properties are judged. It replaces the
+ * search for a cycle, because the states of running code can't be compared.
  *
- * Faults stop and are repaired, as far as the model allows that. Messages arrive at once and in order, timers fire on time,
- * and only fair stimuli arrive. Goals must be met after a period of `calmMs`. In a second period, lasting goals must stay
- * met, and those that have become due meanwhile must be met.
+ * Faults stop and are repaired, as far as the model allows that. Messages arrive at once and in order, timers fire on
+ * time, and only fair stimuli arrive. Goals must be met after a period of `calmMs`. In a second period,
+ * `eventuallyAlways` goals must stay met, and goals that arose during the first period must be met.
  */
 class CalmEnd {
   readonly #run: LiveRun;
@@ -62,9 +80,9 @@ class CalmEnd {
   readonly #declaredMs: number | undefined;
   readonly #patience: number;
   #timerMaxMs = 0;
-  /** Whether steps that need no time are left over. */
+  /** Whether the processes still had steps that need no time when `#settle` reached its limit. */
   #isBusy = false;
-  /** When time has last passed. */
+  /** The point in the run at which time last advanced. */
   #instant: Moment;
 
   constructor(run: LiveRun) {
@@ -78,7 +96,8 @@ class CalmEnd {
   async perform(): Promise<void> {
     const { judge } = this.#run;
     await this.#settle();
-    // The longest timer may start only in the course of the period.
+    // Run the first period in two rounds: its length depends on the longest timer, which may only start during the
+    // period.
     for (let round = 0; round < 2; round += 1) {
       const { timerMaxMs, programs } = this.#run;
       this.#timerMaxMs = Math.max(timerMaxMs, ...programs.map(({ loop }) => loop.delayMaxMs()));
@@ -89,7 +108,7 @@ class CalmEnd {
     if (await this.#passPeriod(second)) judge.judgeLiveness(second.stepCount);
   }
 
-  /** Returns false if the calm end is over before the period is. */
+  /** Takes steps until a period ends. Returns false if the run is decided or abandoned before that. */
   async #passPeriod(begin: Moment): Promise<boolean> {
     const { judge, options } = this.#run;
     const isSecond = begin !== this.#begin;
@@ -113,7 +132,10 @@ class CalmEnd {
     return false;
   }
 
-  /** A formula is evaluated on the whole run, so a long run is asked less and less often. */
+  /**
+   * Whether the goals have held long enough since `watch`. The wait grows with the run, because each evaluation of a
+   * temporal formula reads the whole run.
+   */
   #hasWatched(watch: Moment): boolean {
     const { stepCount, elapsedMs } = this.#since(watch);
     if (stepCount < (watch.stepCount - this.#begin.stepCount) / 20) return false;
@@ -150,7 +172,7 @@ class CalmEnd {
     await this.#settle();
   }
 
-  /** Takes all steps that need no time, or one round of an endless exchange. */
+  /** Takes all steps that need no time. If the processes exchange messages forever, takes only one round. */
   async #settle(): Promise<void> {
     const run = this.#run;
     const stepsMax = this.#isBusy
@@ -158,7 +180,7 @@ class CalmEnd {
       : burstStepsMax;
     this.#isBusy = false;
     for (let count = 0; count < stepsMax; count += 1) {
-      // Kinds take turns, so that endless calls or restarts don't starve the messages.
+      // Rotate through the kinds of steps, so that endless calls or restarts don't starve message delivery.
       const kinds = promptKinds.filter((kind) => run.offers.list(kind).length > 0);
       const kind = kinds[count % kinds.length];
       if (kind === undefined || run.judge.isOver) return;
@@ -177,7 +199,7 @@ class CalmEnd {
     return { stepCount: now.stepCount - stepCount, elapsedMs: now.elapsedMs - elapsedMs };
   }
 
-  /** The stimuli that an unmet property assumes. */
+  /** The enabled stimuli that an unmet liveness property assumes to be fair. */
   #listFairStimuli(): readonly LiveOffer[] {
     const { offers, judge } = this.#run;
     const isIn = ({ process, type }: LiveOffer, of: ActionClass) =>

@@ -51,27 +51,30 @@ export interface ChartSetup {
   readonly stepper: Stepper;
   readonly input: unknown;
   readonly disk: Disk;
-  /** Those that ran before a crash. */
+  /** The timers that were running before a crash. */
   readonly timers?: readonly RunningTimer[] | undefined;
   readonly watch: (other: ProcessId) => WatchedProcess;
-  /** Decides when sessions expire. */
+  /** The random seed that decides when sessions expire. */
   readonly seed: number;
 }
 
 /** What the sessions of a chart need to know about another process. */
 interface WatchedProcess {
-  /** How often it has started. */
+  /** How often the process has started. */
   readonly starts: number;
-  /** Whether its heartbeats arrive. */
+  /** Whether the process's heartbeats reach this chart. */
   readonly isHeard: boolean;
-  /** False if it has restarted, and has sent nothing to this chart since. */
+  /** False if the process has restarted and has sent nothing to this chart since. */
   readonly isKnown: boolean;
 }
 
 interface ChartTimer extends RunningTimer {
   readonly id: string;
-  /** For the timer of a session, the start of each client whose heartbeats it awaits, counted from 1. 0 for an earlier start. */
-  readonly lives?: Readonly<Record<ProcessId, number>>;
+  /**
+   * For a session's timer: the incarnation of each client whose heartbeats renew the session. The first start is 1, and
+   * 0 means any earlier incarnation.
+   */
+  readonly incarnations?: Readonly<Record<ProcessId, number>>;
   /** For the timer of a session, when it would be due without further heartbeats. */
   readonly unrenewedMs?: number;
 }
@@ -79,14 +82,14 @@ interface ChartTimer extends RunningTimer {
 /** The key of a chart's durable context on its disk. */
 const durableKey = 'context';
 
-/** A chart among programs, from a start of its process to the next crash. */
+/** A process that runs as a chart in a live run, from one start to the next crash. */
 export class ChartInstance implements Instance {
   readonly #setup: ChartSetup;
   readonly #isTimed: boolean;
   #random: number;
   #state: LocalState | undefined;
   #durable: Context | undefined;
-  /** In the order in which they were started. */
+  /** The running timers, in the order in which they were started. */
   #timers: readonly ChartTimer[] = [];
 
   constructor(setup: ChartSetup) {
@@ -112,7 +115,7 @@ export class ChartInstance implements Instance {
           )
         : step && withRenewal(this.#setup.model, declaration, step, request);
     const timers = changes === undefined ? this.#timers : this.#timersAfter(changes, clockMs);
-    const sessions = step === undefined ? timers : this.#withLives(timers, step, input);
+    const sessions = step === undefined ? timers : this.#withIncarnations(timers, step, input);
     this.#timers = sessions.map((timer) => this.#withHeartbeats(timer, clockMs));
     const stimuli = stimuliIn(declaration, state.snapshot) as readonly EventData[];
     return {
@@ -123,7 +126,7 @@ export class ChartInstance implements Instance {
       answers: state.answers.filter((answer) => take({ kind: 'answer', answer }).taken),
       isVolatile:
         (this.#isTimed && stimuli.length + state.answers.length > 0) ||
-        this.#timers.some(({ lives }) => lives !== undefined),
+        this.#timers.some(({ incarnations }) => incarnations !== undefined),
       chart: { state, timers: this.#timers },
     };
   }
@@ -170,7 +173,10 @@ export class ChartInstance implements Instance {
     return [...emitted, ...this.#write(last)];
   }
 
-  /** The first message back to the sender of a request. A server's events, such as those of a watch, come last. */
+  /**
+   * Finds the reply to a request: the first message back to its sender. Streamed events, such as those of a watch, only
+   * count if there is no other message.
+   */
   #findReply(emissions: LocalStep['emissions'], input: InstanceInput) {
     if (input.kind !== 'deliver' || input.packet.kind !== 'request') return undefined;
     const streamed = this.#setup.declaration.server?.streams?.flat() ?? [];
@@ -189,7 +195,7 @@ export class ChartInstance implements Instance {
 
   #timersAfter({ next, timersBefore, timersStarted }: TimerChanges, clockMs: number): ChartTimer[] {
     const words = chartWords(this.#setup.declaration.chart);
-    // A timer that goes on may have another id after the step.
+    // A timer that keeps running may have a different id after the step.
     const kept = this.#timers.flatMap((timer) => {
       const same = next.timers[timersBefore.indexOf(timer.id)];
       return same === undefined ? [] : { ...timer, id: same.id, name: words.timerName(same) };
@@ -202,15 +208,15 @@ export class ChartInstance implements Instance {
     return [...kept, ...started];
   }
 
-  /** The timers after a step, each with the lives of the clients that it awaits: see `sessions.ts`. */
-  #withLives(timers: readonly ChartTimer[], step: LocalStep, input: InstanceInput) {
+  /** Adds to each session timer the incarnations of the clients whose heartbeats renew it. See `sessions.ts`. */
+  #withIncarnations(timers: readonly ChartTimer[], step: LocalStep, input: InstanceInput) {
     const { declaration, model, watch } = this.#setup;
     if (!hasSessions(declaration)) return timers;
     const earlier = input.kind === 'start' ? (this.#setup.timers ?? []) : this.#timers;
-    const all = (earlier as readonly ChartTimer[]).flatMap(({ id, lives = {} }) =>
-      Object.entries(lives).map(([client, life]) => ({ id, client, life })),
+    const all = (earlier as readonly ChartTimer[]).flatMap(({ id, incarnations = {} }) =>
+      Object.entries(incarnations).map(([client, incarnation]) => ({ id, client, incarnation })),
     );
-    const old = all.filter(({ client, life }) => life !== watch(client).starts);
+    const old = all.filter(({ client, incarnation }) => incarnation !== watch(client).starts);
     const unheard = model.processes.filter(
       ({ id }) => needsMarks(declaration) && !watch(id).isKnown,
     );
@@ -219,23 +225,28 @@ export class ChartInstance implements Instance {
     const message = isOld ? { type: '', from: input.from, ...markOf(input.from) } : undefined;
     const orphans = orphansAfter(declaration, before, step, message);
     const sessions = sessionsIn(declaration, step.next);
-    return timers.map(({ lives: _lives, ...timer }): ChartTimer => {
-      const lives = sessions
+    return timers.map(({ incarnations: _incarnations, ...timer }): ChartTimer => {
+      const incarnations = sessions
         .filter(({ id }) => id === timer.id)
         .map((one) => [one.client, includesSession(orphans, one) ? 0 : watch(one.client).starts]);
-      return lives.length === 0 ? timer : { ...timer, lives: Object.fromEntries(lives) as never };
+      return incarnations.length === 0
+        ? timer
+        : { ...timer, incarnations: Object.fromEntries(incarnations) as never };
     });
   }
 
-  /** Applies a role's `failures`, as `heartbeats.ts` does in ticks. */
+  /**
+   * Updates a timer that the role lists in `failures`: heartbeats postpone its expiry. `heartbeats.ts` does the same
+   * for searches, in ticks.
+   */
   #withHeartbeats(timer: ChartTimer, clockMs: number): ChartTimer {
     const { declaration, model, watch } = this.#setup;
     if (!isFailureTimer(declaration, timer.name)) return timer;
     if (awaitingName(declaration, timer.name) === undefined) return { ...timer, isFailure: true };
-    const lives = Object.entries(timer.lives ?? {});
-    const isRenewing = ([client, life]: readonly [ProcessId, number]) =>
-      watch(client).isHeard && watch(client).starts === life;
-    const isFailure = lives.length === 0 || lives.some(isRenewing);
+    const incarnations = Object.entries(timer.incarnations ?? {});
+    const isRenewing = ([client, incarnation]: readonly [ProcessId, number]) =>
+      watch(client).isHeard && watch(client).starts === incarnation;
+    const isFailure = incarnations.length === 0 || incarnations.some(isRenewing);
     if (isFailure === timer.isFailure) return timer;
     const { delayMs, dueMs, unrenewedMs = dueMs } = timer;
     if (!this.#isTimed) return { ...timer, isFailure, dueMs: clockMs + delayMs };
@@ -248,13 +259,16 @@ export class ChartInstance implements Instance {
     if (isNew) return { ...timer, isFailure };
     const earliestMs = Math.max(unrenewedMs, clockMs + (dueMs === Infinity ? least : 0));
     const latestMs = clockMs + Math.min(most, 2 * delayMs);
-    // Bugs lie at the ends of this range.
+    // Try the earliest, middle and latest expiry, because bugs tend to show at the extremes.
     const ends = [earliestMs, Math.ceil((earliestMs + latestMs) / 2), latestMs];
     this.#random = mixBits(this.#random + 1);
     return { ...timer, isFailure, dueMs: ends[(this.#random >>> 0) % ends.length]! };
   }
 
-  /** Timers fire in the order in which they are due, and equal ones in the order in which they were started. */
+  /**
+   * Whether a timer may fire next. Timers fire in the order of their deadlines, and equal timers in the order in which
+   * they were started.
+   */
   #isNext({ dueMs, delayMs, isFailure }: ChartTimer, index: number): boolean {
     if (isFailure === true) return dueMs < Infinity;
     const isBefore = (other: ChartTimer, at: number) =>

@@ -1,4 +1,5 @@
-// What differs between runs besides their steps: whether real work is interleaved, and whether clocks disagree.
+// The settings that vary between random runs: whether real I/O is interleaved with other steps, and whether clocks
+// disagree.
 import type { Model } from '../../protocol/model.ts';
 import { drawFraction, Random } from '../../base/random.ts';
 import { grouped } from '../../report/text-layout.ts';
@@ -8,9 +9,9 @@ import type { LiveRun, LiveStep, RunConditions } from './live-run.ts';
 import { everywhere } from './offers.ts';
 import { failsAlike, listCauses } from './shrink.ts';
 
-/** A date is ahead by at most so many powers of ten, in milliseconds. That is about a day. */
+/** A program's clock is at most 10 to this power milliseconds ahead, which is about a day. */
 const offsetDigitsMax = 8;
-/** How many runs and steps look for the same failure with clocks that agree. */
+/** The most runs and steps to spend on reproducing a failure with synchronized clocks. */
 const agreeingRunsMax = 200;
 const agreeingStepsMax = 20_000;
 
@@ -34,8 +35,8 @@ export function drawConditions(model: Model, seed: number, isFirst: boolean): Ru
 }
 
 /**
- * Looks for the same violation with clocks that agree. An offset may only have saved the run from waiting, and a note on
- * clocks would then hide a bug that needs none.
+ * Looks for the same violation with synchronized clocks. A clock offset may only have spared the run a wait, and
+ * blaming the clocks would then hide a bug that doesn't depend on them.
  *
  * @param mayGoOn - Asked before each random run.
  * @returns The given run, with simpler conditions, if there is no such violation.
@@ -88,7 +89,7 @@ async function dropConditions(failed: LiveRun): Promise<LiveRun> {
   return (await repeatWith(best, { dateOffsetsMs: undefined }, tickEverywhere)) ?? best;
 }
 
-/** Takes the steps of a failure under other conditions. Undefined if they then don't fail alike. */
+/** Replays a failing run under other conditions. Undefined if the replay doesn't fail in the same way. */
 async function repeatWith(
   failed: LiveRun,
   changed: Partial<RunConditions>,
@@ -111,7 +112,10 @@ function tickEverywhere(step: LiveStep): LiveStep {
   return step.kind === 'tick' ? { ...step, offer: everywhere } : step;
 }
 
-/** The note on a failure whose clocks disagree, after {@link simplifyConditions}. No note if they agree. */
+/**
+ * A note that lists the clock differences that a failure needs, after {@link simplifyConditions}. Empty if the clocks
+ * agree.
+ */
 export function describeClocks(run: LiveRun): readonly string[] {
   const { dateOffsetsMs = [] } = run.options;
   const offsets = run.processes.flatMap(({ id, index }) => {

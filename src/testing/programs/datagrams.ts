@@ -41,27 +41,27 @@ export function routeDatagram(
   return found.length > 1 ? undefined : found;
 }
 
-/** The methods of a socket that change nothing in a run. */
+/** The methods of a UDP socket that are no-ops in the simulation. */
 const ignoredMethods = [
   ...['ref', 'unref', 'addMembership', 'dropMembership', 'setBroadcast', 'setTTL'],
   ...['setMulticastTTL', 'setMulticastLoopback', 'setMulticastInterface'],
   ...['setRecvBufferSize', 'setSendBufferSize'],
 ];
 
-/** `node:dgram` for one program. Its datagrams are messages of the run. */
+/** Simulates `node:dgram` for one program. Its datagrams become messages in the run's network. */
 export class Datagrams {
   /** The sockets that listen, with their endpoints. */
   readonly sockets = new Map<EventEmitter, Endpoint>();
   readonly #program: ProgramInstance;
   #freePort: number;
 
-  /** @param freePort - The first port for sockets that choose none. */
+  /** @param freePort - The first port to assign to sockets that don't ask for a specific port. */
   constructor(program: ProgramInstance, freePort: number) {
     this.#program = program;
     this.#freePort = freePort;
   }
 
-  /** Stands for `createSocket`. */
+  /** The program's replacement for `dgram.createSocket`. */
   open(onMessage: unknown): EventEmitter {
     const socket = new EventEmitter();
     let remote: readonly unknown[] = [];

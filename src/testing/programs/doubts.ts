@@ -5,7 +5,7 @@ import type { LiveRun } from './live-run.ts';
 export class Doubts {
   readonly #found = new Map<Doubt['kind'], Doubt>();
 
-  /** Notes a doubt, instead of an earlier one of its kind. */
+  /** Records a warning, which replaces any earlier warning of the same kind. */
   add(doubt: Doubt): void {
     this.#found.set(doubt.kind, doubt);
   }

@@ -1,4 +1,5 @@
-// The ways to take the steps of a live run: at random, like an earlier run, and along the path of a failure.
+// Drivers choose the steps of a live run: at random, by replaying an earlier run, or from the `path` that a failure
+// printed.
 import { isDeepStrictEqual } from 'node:util';
 import {
   drawStrategy,
@@ -14,14 +15,14 @@ import type { LiveOffer } from './offers.ts';
 /** How to choose the steps of a random run. */
 export type RandomRules = Pick<StrategyRules, 'fraction' | 'stepsMax' | 'faultWeight'>;
 
-/** Takes random steps, with a strategy of its own. */
+/** Takes random steps. Each run draws its own strategy for choosing them. */
 export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<void> {
   const { model, ids } = run.live;
   const { steps, programs, judge } = run;
   const possible = allFaultKinds
     .filter((kind) => limitOf(budgetOf(model, kind)) > 0)
     .flatMap((kind) => [kind, repairOf(model, kind)]);
-  // An uncaught error can cause a crash without a budget.
+  // Always allow recovery from a crash: an uncaught error can crash a program even if the model has no crash faults.
   const always = ['deliver', 'answer', 'timeout', 'stimulus', 'tick', repairOf(model, 'crash')];
   const kinds = offerKinds.filter((kind) => always.includes(kind) || possible.includes(kind));
   const choose = drawStrategy({ ...rules, processes: ids, kinds });
@@ -43,7 +44,7 @@ export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<v
     const move =
       drawCrashLoss(run, rules) ??
       drawOvertaking(run, rules) ??
-      choose(offers, steps.length, findAchiever(run));
+      choose(offers, steps.length, findMilestoneProcess(run));
     if (move === undefined) return;
     await run.take(move);
     if (move.kind !== 'stimulus') continue;
@@ -52,7 +53,10 @@ export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<v
   }
 }
 
-/** How often a step loses a message if the crash of a server allows that. The crash itself was the rare event. */
+/**
+ * The probability that a step drops a message that a server's crash has put at risk. It is high because the crash
+ * itself is already rare.
+ */
 const crashLossShare = 0.4;
 
 function drawCrashLoss({ offers, processes }: LiveRun, { fraction }: RandomRules) {
@@ -63,15 +67,20 @@ function drawCrashLoss({ offers, processes }: LiveRun, { fraction }: RandomRules
   return { kind: 'drop', offer: losses[Math.floor(fraction() * losses.length)]! } as const;
 }
 
-/** Lets a request of a restarted client overtake its earlier ones in every other step in which it can. */
+/**
+ * With probability 1/2, lets a restarted client's request overtake the requests that the client sent before its crash.
+ */
 function drawOvertaking({ network, live }: LiveRun, { fraction }: RandomRules) {
   if (!live.model.processes.some(({ server }) => server?.lateRequests)) return undefined;
   const [offer] = network.listOvertaking();
   return offer && fraction() < 0.5 ? ({ kind: 'reorder', offer, amount: 1 } as const) : undefined;
 }
 
-/** The process that has just reached a milestone: see `Strategy`. */
-function findAchiever(run: LiveRun): string | undefined {
+/**
+ * The process that has just reached a milestone, if any: it has reported an observation or sent to several receivers.
+ * See `Strategy`.
+ */
+function findMilestoneProcess(run: LiveRun): string | undefined {
   const last = run.steps.at(-1);
   if (last?.kind !== 'deliver' && last?.kind !== 'answer') return undefined;
   const { id, output } = run.findProcess(last.offer.process);
@@ -82,7 +91,10 @@ function findAchiever(run: LiveRun): string | undefined {
   return isMilestone ? id : undefined;
 }
 
-/** The processes whose role has had its `stimuliMax`, given the process of each stimulus so far. */
+/**
+ * The processes whose role has used up its `stimuliMax`.
+ * @param stimulated - The process that received each stimulus so far.
+ */
 function listSpent(run: LiveRun, stimulated: readonly string[]): readonly string[] {
   const roles = stimulated.map((id) => run.findProcess(id).declaration.role);
   return run.live.model.processes.flatMap(({ id, role, program }) =>
@@ -91,9 +103,10 @@ function listSpent(run: LiveRun, stimulated: readonly string[]): readonly string
 }
 
 /**
- * Takes those steps of an earlier run that are still possible.
+ * Replays the steps of an earlier run, and skips those that are no longer possible.
  *
- * @param mayReplace - Whether a message that is no longer sent may be replaced by the newest one of its type and channel.
+ * @param mayReplace - Whether a message that is no longer sent may be replaced by the newest one of its type and
+ * channel.
  */
 export async function driveLike(run: LiveRun, steps: readonly LiveStep[], mayReplace: boolean) {
   for (const { kind, offer: wanted, amount, cut, key } of steps) {
@@ -113,7 +126,9 @@ export async function driveLike(run: LiveRun, steps: readonly LiveStep[], mayRep
 /** The most steps that {@link driveCatchingUp} adds before one step. */
 const catchUpsMax = 30;
 
-/** Like {@link driveLike}, but first takes the messages, calls and timers that a step has overtaken. */
+/**
+ * Like {@link driveLike}, but if a step isn't possible yet, first takes the messages, calls and timers that block it.
+ */
 export async function driveCatchingUp(run: LiveRun, steps: readonly LiveStep[]): Promise<void> {
   let keyMax = steps.reduce((max, { key }) => Math.max(max, key), 0);
   for (const step of steps) {
@@ -144,8 +159,9 @@ export async function driveCatchingUp(run: LiveRun, steps: readonly LiveStep[]):
 }
 
 /**
- * A run as text. It begins with the seed, an `i` if the run is interleaved, and each offset of a date after a `+`. For each
- * step follow a letter for its kind, the index of its offer, and its amount and cut.
+ * Encodes a run as a `path`. The path begins with the seed, an `i` if the run is interleaved, and each clock offset
+ * after a `+`. Each step then has a letter for its kind, its index among the enabled steps of that kind, and its
+ * `amount` and `cut`.
  */
 export function writePath(
   { seed, isInterleaved, dateOffsetsMs = [] }: RunConditions,

@@ -13,11 +13,11 @@ import { realTimers } from './sandbox.ts';
 import { isDebugged } from './watchdog.ts';
 import { stepMaxMs } from './watchdog-state.ts';
 
-/** Something for which a program waits, and that a step of its own can finish. */
+/** An operation that a program waits for, such as a file read. Finishing it is a separate step of the run. */
 export interface Pending {
   readonly label: string;
   readonly finish: () => void;
-  /** For real work, the number of a poll phase in which it can't end. */
+  /** For real I/O: the number of a poll phase in which the operation can't finish yet. */
   readonly notIn?: number | undefined;
 }
 
@@ -34,13 +34,16 @@ export interface ProgramTimer {
   readonly timer: NodeTimer;
   readonly fire: () => void;
   dueMs: number;
-  /** The number of the phase in which it was last started. */
+  /** The number of the event-loop phase in which the timer was last started. */
   startedIn: number;
-  /** The signal of `AbortSignal.timeout` that it aborts. The garbage collector would cancel the timer at a random moment. */
+  /**
+   * For the timer of `AbortSignal.timeout`: its signal. Holding the signal keeps the garbage collector from canceling
+   * the timer at a random moment.
+   */
   signal?: unknown;
 }
 
-/** More callbacks of `setImmediate` and `process.nextTick` in one step are an endless loop. */
+/** A step that queues this many callbacks with `setImmediate` or `process.nextTick` counts as an endless loop. */
 const callbacksMax = 100_000;
 
 const scopeType = 'FaultlineScope';
@@ -52,17 +55,20 @@ export class EventLoop {
   readonly #program: SandboxedCode;
   /** The running timers, in the order in which they were started. */
   readonly #timers = new Set<ProgramTimer>();
-  /** They stay parked, because `refresh` can start them again. */
+  /** Timers that have fired. They stay under this loop's control, because `refresh` can start them again. */
   readonly #fired: NodeTimer[] = [];
-  /** The ticks of the running callback. Undefined outside of {@link run}, where Node runs ticks at the right time. */
+  /**
+   * The `process.nextTick` callbacks that the running callback has queued. Undefined outside {@link run}, where Node
+   * itself runs them at the right time.
+   */
   #ticks: (() => void)[] | undefined;
   #immediates: { readonly run: () => void; readonly isCleared: () => boolean }[] = [];
   /** The callbacks that the current step still has to run. */
   readonly #due: (() => void)[] = [];
-  /** A start counts as `check`, because timers come next. */
+  /** The current phase. A program starts in `check`, so that `timers` comes next. */
   #phase: Phase = 'check';
   #phaseCount = 0;
-  /** Whether the last callback has got the result of real work. */
+  /** Whether the last callback received the result of real I/O. */
   #isResult = false;
   #callbackCount = 0;
   #turn: NodeJS.Immediate | undefined;
@@ -112,8 +118,8 @@ export class EventLoop {
   }
 
   /**
-   * Runs a callback of the program, and then its ticks. Steps begin in a promise's callback, so Node would run the ticks
-   * only after the program's promises.
+   * Runs a callback of the program, and then the `process.nextTick` callbacks that it queues. Steps begin inside a
+   * promise callback, so Node would run those only after the program's promises.
    */
   run(callback: () => void): void {
     const program = this.#program;
@@ -129,15 +135,18 @@ export class EventLoop {
   }
 
   /**
-   * The number of the present phase, if work that starts now can't end in it. A poll phase collects results only once, so
-   * it has no room for a second request to Node's threads.
+   * The number of the current phase, if I/O that starts now can't finish in it. A poll phase collects results only
+   * once, so a follow-up request to Node's thread pool finishes in a later phase.
    */
   pollPhaseBefore(requestCount: 1 | 2): number | undefined {
     const isLate = this.#phase === 'poll' && (this.#isResult || requestCount > 1);
     return isLate ? this.#phaseCount : undefined;
   }
 
-  /** Notes in which phase the next callback runs. Without a waiting immediate, the loop may have gone round since the last one. */
+  /**
+   * Sets the phase in which the next callback runs. Unless an immediate is waiting, a whole iteration of the loop may
+   * have passed, so the phase gets a new number.
+   */
   enterPhase(phase: Phase, isResult = false): void {
     this.#isResult = isResult;
     if (phase !== this.#phase || !this.#hasImmediates()) this.#phaseCount += 1;
@@ -158,7 +167,7 @@ export class EventLoop {
     this.#timers.add(own);
   }
 
-  /** Notes that the newest timer is that of `AbortSignal.timeout`. Returns the signal. */
+  /** Attaches the signal of `AbortSignal.timeout` to the newest timer. Returns the signal. */
   keepSignal(signal: unknown): unknown {
     const own = this.timers.at(-1);
     if (own !== undefined) own.signal = signal;
@@ -198,7 +207,7 @@ export class EventLoop {
     if (timer.repeats) this.#restart(own);
   }
 
-  /** The immediates, which run together, and the results of real work. */
+  /** The operations that can finish next: all waiting immediates as one operation, and each result of real I/O. */
   listPending(): readonly Pending[] {
     const { results } = this.#program.work;
     if (!this.#hasImmediates()) return results;
@@ -241,7 +250,10 @@ export class EventLoop {
     });
   }
 
-  /** Runs only one callback, because its promises come before the next one. Returns false if none is due. */
+  /**
+   * Runs the next due callback, or returns false if there is none. It runs only one, because that callback's promises
+   * must settle before the next callback.
+   */
   #runNextDue(): boolean {
     const program = this.#program;
     if (this.#due.length === 0 && !program.setup.isInterleaved) {
@@ -259,7 +271,7 @@ export class EventLoop {
     this.#due.push(callback);
   }
 
-  /** Cancels everything, so that nothing of the program runs any more or keeps Node alive. */
+  /** Cancels all timers and the pending turn, so that the program neither runs nor keeps Node alive. */
   stop(): void {
     for (const { timer } of this.#timers) timer.stop();
     for (const timer of this.#fired) timer.stop();

@@ -32,7 +32,7 @@ export class FreshModules {
   readonly #code = new Map<string, ModuleCode>();
   readonly #sourceMaps = new Map<string, string>();
 
-  /** Loads a module as an import in the calling file would find it. */
+  /** Loads a module. The specifier is resolved relative to the user's file that made the call. */
   load(role: string, specifier: string, loaded: LoadedModules): unknown {
     const path = prepare(this.#paths, `${role} ${specifier}`, () =>
       this.#resolve(specifier, findCallingFile()),
@@ -40,7 +40,7 @@ export class FreshModules {
     return this.#evaluate(path, loaded);
   }
 
-  /** A stack in which the positions in compiled files are those of their sources. */
+  /** Rewrites a stack trace so that positions in compiled files point to their sources. */
   mapStack(stack: string): string {
     return stack.replaceAll(/(file:\S+)\.fresh:(\d+):(\d+)/g, (whole, url: string, ...at) => {
       const text = this.#sourceMaps.get(url);
@@ -85,7 +85,10 @@ export class FreshModules {
     }
   }
 
-  /** Libraries try to load optional packages at each start. */
+  /**
+   * The imports that couldn't be resolved. They are cached because libraries try to load optional packages at each
+   * start.
+   */
   readonly #unresolved = new Set<string>();
 
   #resolveWithEsbuild(specifier: string, importer: string): void {
@@ -117,7 +120,7 @@ export class FreshModules {
     try {
       if (!isTyped && !/\bimport\(/.test(text)) return compileFunction(text, url);
     } catch {
-      // It is an ES module.
+      // The text doesn't compile as CommonJS, so treat it as an ES module.
     }
     const { code, map } = loadEsbuild().transformSync(text, {
       loader: isTyped ? (path.endsWith('x') ? 'tsx' : 'ts') : 'js',
@@ -133,12 +136,15 @@ export class FreshModules {
     const address = `data:application/json;base64,${Buffer.from(map).toString('base64')}`;
     // The inner function lets an ES module declare a name such as `require`.
     const body = `(() => {${code.replaceAll(compiledImport, 'require.waiting()')}\n})()`;
-    // Under the name of its source, a test runner would apply its own source map.
+    // The suffix `.fresh` keeps a test runner from applying its own source map for that file.
     return compileFunction(`${body}\n//# ${'sourceMappingURL'}=${address}`, `${url}.fresh`);
   }
 }
 
-/** How esbuild begins an `import()`. Its replacement has the same length, so that the source map stays right. */
+/**
+ * Matches the start of an `import()` that esbuild has compiled. The replacement has the same length, so the source map
+ * stays valid.
+ */
 const compiledImport = /Promise\.resolve\(\)(?=\.then\(\(\) => __toESM\(require\()/g;
 
 /** Lets other steps happen during an `import()`. */
@@ -150,7 +156,10 @@ function awaitImport(): Promise<void> {
 const ownRequire = createRequire(join(ownFolder, 'index.js'));
 const loadEsbuild = () => ownRequire('#esbuild') as typeof Esbuild;
 
-/** Fills a cache. That is no part of the program's step, and may take longer than one. */
+/**
+ * Looks up or computes a cache entry. The computation runs outside the program's step, so the watchdog doesn't limit
+ * its time.
+ */
 function prepare<Value>(cache: Map<string, Value>, key: string, make: () => Value): Value {
   return cache.getOrInsertComputed(key, () => {
     countOpenSteps(-1);

@@ -1,4 +1,5 @@
-// Loads before the user's libraries, and without XState. It must import nothing that imports a package.
+// Wraps clocks, random functions and I/O so that each program gets its own. This file loads before the user's libraries
+// and without XState, so it must not import any package, even indirectly.
 import { executionAsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import dgram from 'node:dgram';
@@ -22,7 +23,7 @@ import type { SandboxedCode } from './sandboxed-code.ts';
 /** The key under which a promise or another asynchronous resource keeps the program that has made it. */
 export const ownerKey = Symbol('program');
 
-/** A promise or another asynchronous resource. */
+/** A promise or another asynchronous resource, tagged with the program that created it. */
 export interface OwnedResource {
   [ownerKey]?: SandboxedCode;
 }
@@ -30,7 +31,9 @@ export interface OwnedResource {
 /** The number of open sandboxes. Without one, no program runs. */
 export const sandboxes = { count: 0 };
 
-/** Null inside code that belongs to no program, although a program has called it. */
+/**
+ * The program that {@link runAs} has entered. Null while code runs with the real globals, even if a program called it.
+ */
 let entered: SandboxedCode | null | undefined;
 
 /** The program whose code runs now. Undefined for the test runner's code, even in the middle of a step. */
@@ -51,12 +54,15 @@ export function runAs<Result>(program: SandboxedCode | null, code: () => Result)
   }
 }
 
-/** Leaves a call of {@link runAs} that will never return. */
+/**
+ * Resets the current program after the watchdog has terminated a call of {@link runAs}, which skips its `finally`
+ * block.
+ */
 export function leaveProgram(): void {
   entered = undefined;
 }
 
-/** A function of Node, and what a program gets instead. */
+/** A function of Node, given by its holder and name, and the replacement that programs call instead. */
 export type Override = readonly [
   holder: object,
   name: string,
@@ -66,7 +72,10 @@ export type Override = readonly [
     real: (...given: unknown[]) => unknown,
     self: unknown,
   ) => unknown,
-  /** What the clock of a race test shows, given the real function, whose arguments default to the caller's. */
+  /**
+   * The replacement inside `expectEveryInterleaving`, which applies the schedule's clock. `real` calls the original
+   * function, by default with the caller's arguments.
+   */
   inSchedule?: (
     clock: ScheduleClock,
     real: (...given: unknown[]) => never,
@@ -86,7 +95,10 @@ export function wrapFunctions(overrides: readonly Override[]): () => void {
   };
 }
 
-/** The same for one function that no module exports. Returns undefined if it is missing, or wrapped already. */
+/**
+ * Wraps one function without updating the exports of Node's ES modules. Returns a function that unwraps it, or
+ * undefined if the function is missing or already wrapped.
+ */
 export function wrapFunction([holder, name, virtual, inSchedule]: Override):
   (() => void) | undefined {
   const present: unknown = Reflect.get(holder, name);
@@ -117,8 +129,8 @@ export function wrapFunction([holder, name, virtual, inSchedule]: Override):
 }
 
 /**
- * Wraps for good what libraries keep in variables when they load, as in `const { now } = Date`, `promisify(gzip)` or
- * `new Map([[Date, encodeDate]])`. Call this before they load.
+ * Permanently wraps the globals that libraries save in variables when they load, as in `const { now } = Date`,
+ * `promisify(gzip)` or `new Map([[Date, encodeDate]])`. Call this before any library loads.
  */
 export function wrapBeforeLibraries(): void {
   wrapDateNow();
@@ -132,7 +144,8 @@ export function wrapBeforeLibraries(): void {
   // In a context of `node:vm`, as under Jest, the first assignment makes a global enumerable.
   if (property?.writable === true)
     Object.defineProperty(globalThis, 'Date', { ...property, value: Date });
-  // A fake `Date` may share the prototype of the real one, which outlives it.
+  // A fake `Date` may share its prototype with the real `Date`, which outlives the fake. In that case, undo the change
+  // to `constructor`.
   if (constructor !== original) original.prototype.constructor = constructor;
   else if (Date !== original) adaptFakeTimers(original, Date);
 }
@@ -144,7 +157,10 @@ interface RunnerGlobals {
   readonly expect?: { readonly addEqualityTesters?: (testers: readonly unknown[]) => void };
 }
 
-/** The fake timers of Vitest and Jest have saved the original `Date` before any test could import Faultline. */
+/**
+ * Makes the fake timers of Vitest and Jest work with the wrapped `Date`. They saved the original `Date` before any test
+ * could import Faultline.
+ */
 function adaptFakeTimers(original: DateConstructor, standIn: DateConstructor): void {
   const { __vitest_index__: vitest, expect = vitest?.expect } = globalThis as RunnerGlobals;
   if (vitest !== undefined) {
@@ -183,11 +199,11 @@ export function wrapSources(): () => void {
       Temporal.Now,
       name,
       (program, given) => readAt(program.readDate(), given),
-      // In a chart's step, the real function refuses to read the clock.
+      // Call the real function first: during a chart's step, it throws to forbid reading the clock.
       ({ now }, real, given) => (real(), readAt(now(), given)),
     ]),
     stopwatch(Object.getPrototypeOf(nodePerformance) as object, 'now', 1),
-    // Fake timers replace the global object.
+    // Wrap the global `performance` too, because fake timers replace it with another object.
     stopwatch(performance, 'now', 1),
     stopwatch(process, 'uptime', 1000),
     stopwatch(os, 'uptime', 1000),
@@ -240,12 +256,12 @@ export function wrapSources(): () => void {
   ]);
 }
 
-/** The arguments of `performance.mark`, with a default for its time. */
+/** The arguments of `performance.mark`, with `startTime` filled in if the caller gave none. */
 function markedAt(startTime: number, [name, options]: unknown[]): unknown[] {
   return [name, { startTime, ...(options as object | undefined) }];
 }
 
-/** The arguments of `performance.measure`, with a default for its end. */
+/** The arguments of `performance.measure`, with `end` filled in if the caller gave none. */
 function measuredUntil(end: number, given: unknown[]): unknown[] {
   const [name, from, endMark] = given;
   const options: { start?: unknown; end?: unknown; duration?: unknown } =
@@ -254,13 +270,13 @@ function measuredUntil(end: number, given: unknown[]): unknown[] {
   return hasEnd ? given : [name, { ...options, end }];
 }
 
-/** Without a date, `Intl.DateTimeFormat` formats the current time. */
+/** Overrides for `Intl.DateTimeFormat`, which reads the clock if it is given no date. */
 function listFormatOverrides(): readonly Override[] {
   const { prototype } = Intl.DateTimeFormat;
-  // `format` is no method, but a getter that returns a function.
+  // `format` isn't a method, but a getter that returns a function.
   const accessor = {
     get get(): unknown {
-      // The class of fake timers has none.
+      // The `DateTimeFormat` of fake timers has no such getter.
       return Reflect.get(Object.getOwnPropertyDescriptor(prototype, 'format') ?? {}, 'get');
     },
     set get(get: () => unknown) {
@@ -282,10 +298,13 @@ function listFormatOverrides(): readonly Override[] {
   ];
 }
 
-/** The functions of Node that start work which ends by itself. */
+/**
+ * Overrides for Node's asynchronous functions that finish on their own, such as file I/O, compression and cryptography.
+ */
 function listWorkOverrides(): readonly Override[] {
-  // `fs.promises.glob` returns an iterator.
-  const listTwins = (holder: object) =>
+  // The asynchronous functions are those with a `…Sync` counterpart. Skip `glob`, because `fs.promises.glob` returns an
+  // iterator.
+  const listAsyncFunctions = (holder: object) =>
     Object.keys(holder).filter((name) => `${name}Sync` in holder && name !== 'glob');
   const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle) as object;
   const subtleNames = Object.keys(subtle);
@@ -293,10 +312,10 @@ function listWorkOverrides(): readonly Override[] {
   const wasm = (Reflect.get(globalThis, 'WebAssembly') ?? {}) as object;
   const wasmNames = ['compile', 'instantiate', 'compileStreaming', 'instantiateStreaming'];
   return [
-    ...overrideWork(fs, 'fs', listTwins(fs), 'callBack'),
-    ...overrideWork(fs.promises, 'fs', listTwins(fs), 'promise'),
-    ...overrideWork(zlib, 'zlib', listTwins(zlib), 'callBack'),
-    ...overrideWork(crypto, 'crypto', [...listTwins(crypto), ...cryptoNames], 'callBack'),
+    ...overrideWork(fs, 'fs', listAsyncFunctions(fs), 'callBack'),
+    ...overrideWork(fs.promises, 'fs', listAsyncFunctions(fs), 'promise'),
+    ...overrideWork(zlib, 'zlib', listAsyncFunctions(zlib), 'callBack'),
+    ...overrideWork(crypto, 'crypto', [...listAsyncFunctions(crypto), ...cryptoNames], 'callBack'),
     ...overrideWork(subtle, 'subtle', subtleNames, 'promise'),
     ...overrideWork(wasm, 'WebAssembly', wasmNames, 'promise'),
     [fs, 'closeSync', ({ work }, given, real) => (work.noteClosed(given[0]), real(...given))],
@@ -317,7 +336,7 @@ export function overrideWork(
   ]);
 }
 
-/** A function that returns the time since some start, in a unit of `unitMs`. */
+/** An override for a monotonic clock such as `process.uptime`, whose unit is `unitMs` milliseconds. */
 function stopwatch(holder: object, name: string, unitMs: number): Override {
   return [
     holder,
@@ -357,7 +376,7 @@ function drawUuid(program: SandboxedCode): string {
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-');
 }
 
-/** Makes a UUID start with a date. See RFC 9562, section 5.7. */
+/** Turns a random UUID into a version 7 UUID, which starts with a timestamp. See RFC 9562, section 5.7. */
 function toUuidV7(dateMs: number, uuid: string): string {
   const date = Math.floor(dateMs).toString(16).padStart(12, '0');
   return `${date.slice(0, 8)}-${date.slice(8)}-7${uuid.slice(15)}`;
@@ -368,7 +387,7 @@ function drawInteger({ random }: SandboxedCode, range: unknown[]): number {
   return min + Math.floor(random.fraction() * (max - min));
 }
 
-/** A random function of `crypto` that passes its result to the last argument, if that is a callback. */
+/** An override for a random function of `crypto` that either returns its result or passes it to a callback. */
 function drawingLater(
   name: string,
   draw: (program: SandboxedCode, given: unknown[]) => unknown,

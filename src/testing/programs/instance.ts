@@ -11,7 +11,7 @@ import type { Endpoint } from './datagrams.ts';
  * of an instance can be repeated without the other processes.
  */
 export interface Instance {
-  /** @param clockMs - What the clock of the process shows, from the start of the run. */
+  /** @param clockMs - The time on the process's clock, counted from the start of the run. */
   step(input: InstanceInput, clockMs: number): InstanceOutput | Promise<InstanceOutput>;
   stop(): void;
 }
@@ -32,19 +32,25 @@ export type InstanceInput =
   | { readonly kind: 'timeout'; readonly timer: RunningTimer }
   | { readonly kind: 'stimulus'; readonly event: EventData }
   | { readonly kind: 'answer'; readonly answer: Answer }
-  /** Time has passed, or a fault has begun or ended. */
+  /** Recomputes the output without running a handler, because time has passed or a fault has begun or ended. */
   | { readonly kind: 'refresh' };
 
 /** The effects of a step, and the instance after it. */
 export interface InstanceOutput {
   readonly effects: readonly InstanceEffect[];
   readonly thrown?: Thrown | undefined;
-  /** Undefined until an asynchronous start has finished. Until then, most messages wait. */
+  /**
+   * The state that properties see. Undefined until an asynchronous start has finished, and until then most messages
+   * wait.
+   */
   readonly context: Readonly<Record<string, unknown>> | undefined;
   /** The timers that can fire next. */
   readonly timers: readonly RunningTimer[];
   readonly stimuli: readonly EventData[];
-  /** Those of a program stand for its oldest `call`, its immediates and the results of its real work. */
+  /**
+   * The pending operations that can finish next. For a program, these are its oldest `call`, its immediates and its
+   * real I/O.
+   */
   readonly answers: readonly Answer[];
   /** Whether this output can become outdated without a step, so that it needs a `refresh`. */
   readonly isVolatile: boolean;
@@ -62,18 +68,23 @@ export interface Thrown {
 export interface RunningTimer {
   readonly name: string;
   readonly delayMs: number;
-  /** By the clock of its process. */
+  /** When the timer is due, by the clock of its process. */
   readonly dueMs: number;
-  /** Whether it stands for something going wrong, so that it needn't fire: see a role's `failures`. */
+  /**
+   * Whether the role lists the timer in `failures`. Such a timer models something going wrong, so it may never fire.
+   */
   readonly isFailure?: boolean;
-  /** Whether it may fire before the `answers` of its process even with `timed`, as `setTimeout(…, 0)` may. */
+  /**
+   * Whether the timer may fire before its process's pending operations finish, even with timed timeouts. `setTimeout(…,
+   * 0)` may do that.
+   */
   readonly isImmediate?: boolean;
 }
 
 /** What a step does to the rest of the run. */
 export type InstanceEffect =
   | { readonly kind: 'send'; readonly to: ProcessId | Endpoint; readonly packet: Packet }
-  /** The value `undefined` deletes the key. */
+  /** A write to the disk. The value `undefined` deletes the key. */
   | { readonly kind: 'write'; readonly key: string; readonly value: unknown }
   | { readonly kind: 'observe'; readonly event: EventData }
   | { readonly kind: 'bind'; readonly endpoint: Endpoint };

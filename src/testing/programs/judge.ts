@@ -14,17 +14,17 @@ import type { MonitorMoment, SearchBudget } from './live-monitor.ts';
 import type { LiveRun } from './live-run.ts';
 import { LiveView, notStarted, takeSnapshot, type RunSnapshot } from './live-view.ts';
 
-/** A property, and what a run has shown of it so far. */
+/** A property, and its evaluation state in one run. */
 interface Watched {
   readonly name: string;
   readonly property: Property;
-  /** The index of the monitor that defines it, or -1. */
+  /** The index of the monitor that defines the property, or -1. */
   readonly monitor: number;
   /** Since which step a liveness property has been waiting for its goal. */
   waitsSince: number | undefined;
-  /** Whether a liveness property has demanded anything. */
-  isRaised: boolean;
-  /** The predicates of a formula that were true, in each state. */
+  /** Whether a liveness property has been triggered, for example because the premise of a `leadsTo` was true. */
+  isTriggered: boolean;
+  /** For a temporal formula: the names of the predicates that were true in each state of the run. */
   readonly truths: (readonly string[])[];
 }
 
@@ -36,13 +36,15 @@ export class RunJudge {
   isOutside = false;
   /** The properties that this run could have violated, and the goals that it has reached. */
   readonly judged = new Set<string>([errorProperty]);
-  /** The liveness properties that were unmet when the calm end was given up. */
+  /** The liveness properties that were still unmet when the run's final fault-free phase was abandoned as too long. */
   undecided: readonly string[] = [];
   monitors: readonly MonitorMoment[];
   readonly budget: SearchBudget;
-  /** Those of the current step. */
+  /** The observations of the current step. */
   observations: EventData[] = [];
-  /** Whether the protocol has a property that no monitor defines. */
+  /**
+   * Whether the protocol has a constraint, or a property that reads processes directly instead of through a monitor.
+   */
   readonly readsProcesses: boolean;
   /** The states that were judged, if the run keeps them. */
   readonly views: View[] = [];
@@ -63,7 +65,7 @@ export class RunJudge {
         property,
         monitor: findMonitor(model.monitors, name, property),
         waitsSince: property.kind === 'eventually' ? 0 : undefined,
-        isRaised: property.kind !== 'leadsTo' && property.kind !== 'ltl',
+        isTriggered: property.kind !== 'leadsTo' && property.kind !== 'ltl',
         truths: [],
       }));
     this.readsProcesses = all.some(({ monitor }) => monitor < 0) || !!model.protocol.constraint;
@@ -124,10 +126,10 @@ export class RunJudge {
           ([atom, holds]) => [atom, ask(name, holds, view)] as const,
         );
         if (results.some(([, isTrue]) => isTrue === undefined)) return;
-        watched.isRaised = true;
+        watched.isTriggered = true;
         return void watched.truths.push(results.flatMap(([atom, isTrue]) => (isTrue ? atom : [])));
       }
-      // These need all states of a model.
+      // These properties need all states of a model, so a single run can't judge them.
       case 'refines':
       case 'alwaysReachable':
         return;
@@ -148,7 +150,7 @@ export class RunJudge {
     if (isMet || wasMet === true) watched.waitsSince = undefined;
     if (property.kind === 'eventually') return;
     if (property.kind === 'leadsTo' && ask(name, property.whenever, view) !== true) return;
-    watched.isRaised = true;
+    watched.isTriggered = true;
     if (!isMet) watched.waitsSince ??= this.#run.steps.length;
   }
 
@@ -179,10 +181,11 @@ export class RunJudge {
    * @param cycleStep - A formula is evaluated as if the states since this step repeated forever.
    */
   listUnmet(isWanted = isAny, cycleStep = this.#run.steps.length): readonly Watched[] {
-    return this.#watched.filter(({ property, truths, waitsSince, isRaised }) => {
-      if (!isRaised || !isWanted(property)) return false;
+    return this.#watched.filter(({ property, truths, waitsSince, isTriggered }) => {
+      if (!isTriggered || !isWanted(property)) return false;
       if (property.kind !== 'ltl') return waitsSince !== undefined;
-      // The cycle begins after a state like the last one. So it adds no change that the run hasn't shown.
+      // Start the cycle right after a state with the same truth values as the last state. Closing the cycle then adds
+      // no change that the run didn't have.
       const last = truths.length - 1;
       let at = Math.max(0, last - (this.#run.steps.length - cycleStep));
       while (truths[at]!.join() !== truths[last]!.join()) at += 1;
@@ -193,20 +196,20 @@ export class RunJudge {
   /**
    * Judges liveness properties at the end of a period.
    *
-   * @param firstStep - A goal that has become due after this step is excused. In a system that never rests, some request is
-   * always open.
+   * @param firstStep - Goals that arose after this step needn't be met yet. In a system that is never idle, some
+   * request is always pending.
    */
   judgeLiveness(firstStep: number, isWanted = isAny): void {
     const unmet = this.listUnmet(isWanted, firstStep);
     for (const watched of this.#watched) {
-      const { property, waitsSince = 0, isRaised } = watched;
-      if (!hasTrait(property, 'hasLasso') || !isRaised || !isWanted(property)) continue;
+      const { property, waitsSince = 0, isTriggered } = watched;
+      if (!hasTrait(property, 'hasLasso') || !isTriggered || !isWanted(property)) continue;
       const isExcused = property.kind !== 'eventuallyAlways' && waitsSince > firstStep;
       this.#decide(watched, isExcused || !unmet.includes(watched));
     }
   }
 
-  /** Judges the liveness properties if all are met, and returns whether they are. */
+  /** If all liveness goals are met, records those properties as judged and returns true. */
   acceptLiveness(firstStep: number): boolean {
     const areMet = this.listUnmet(isAny, firstStep).length === 0;
     if (areMet) this.judgeLiveness(firstStep);

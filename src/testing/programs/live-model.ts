@@ -12,12 +12,12 @@ import { Supervisor } from './sandboxed-code.ts';
 /** The name of the property that an uncaught error violates. No declared property can have it. */
 export const errorProperty = 'program.noUncaughtError';
 
-/** After so many runs, the values that charts and monitors have numbered are forgotten. */
+/** After this many runs, the tables of interned values in charts and monitors are cleared, to limit memory. */
 const runsPerTable = 100;
 
 /** What all live runs of a model share. */
 export class LiveModel extends Supervisor {
-  /** With the property {@link errorProperty}, if a program can violate it. */
+  /** The user's model, plus the property {@link errorProperty} if a program can violate it. */
   readonly model: Model;
   readonly ids: readonly ProcessId[];
   readonly partitions: readonly Partition[];
@@ -34,7 +34,7 @@ export class LiveModel extends Supervisor {
     requireSupported(model);
     const { processes, properties, faults } = model;
     const mayThrow = processes.some(({ program }) => program?.throws === 'violation');
-    // A run notices the error itself, so no view has to show it.
+    // This invariant is a placeholder that always holds: the run itself reports the violation when a program throws.
     const noError: Invariant = { kind: 'invariant', says: 'no program throws', holds: () => true };
     const added = mayThrow && { [errorProperty]: noError };
     this.model = { ...model, properties: { ...properties, ...added } };
@@ -54,7 +54,10 @@ export class LiveModel extends Supervisor {
     });
   }
 
-  /** Counts a new run. Programs generate new values all the time, so tables of values must not last. */
+  /**
+   * Counts a new run, and periodically clears the tables of interned values. Programs keep generating new values, so
+   * the tables would grow forever.
+   */
   beginRun(): void {
     this.#runCount += 1;
     if (this.#runCount % runsPerTable !== 0) return;

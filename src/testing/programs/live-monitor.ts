@@ -28,9 +28,9 @@ export interface MonitorMoment {
   readonly snapshot: Snapshot;
   /** Changes whenever the monitor leaves the states tagged `hot`. */
   readonly phase: 0 | 1;
-  /** Whether it has had a transition for some observation. */
+  /** Whether the monitor has had a transition for any observation so far. */
   readonly hasHeard: boolean;
-  /** Present once a `linearizable` monitor has given up. It then only records the calls. */
+  /** Why a `linearizable` monitor has given up its search, if it has. It then only records the calls. */
   readonly whyUnknown?: string | undefined;
 }
 
@@ -43,14 +43,14 @@ export interface SearchBudget {
   spent: number;
 }
 
-/** A search looks at the clock after this much work, which takes a few milliseconds. */
+/** A linearizability search checks the test's deadline after this much work, which takes a few milliseconds. */
 const workPerLook = 10_000;
 
 /**
  * Takes the steps of a monitor in live runs.
  *
- * A search numbers each state of a monitor, so that it never takes a step twice. The observations of programs hardly ever
- * repeat, and numbering them would take half of the time of a run.
+ * Unlike a search, it doesn't cache steps: the observations of programs hardly ever repeat, and the cache would take
+ * half of a run's time.
  */
 export class LiveMonitor {
   readonly start: MonitorMoment;
@@ -68,7 +68,10 @@ export class LiveMonitor {
     if (first.next.actors !== undefined) this.#refuse('uses an actor');
   }
 
-  /** The monitor after an observation. It stays in a violation, even in one that it would only pass. */
+  /**
+   * The monitor's state after an observation. The monitor stops in any state tagged `violation`, even in a transient
+   * state.
+   */
   hear(before: MonitorMoment, event: EventData, budget: SearchBudget): MonitorMoment {
     const { id, snapshot, phase } = before;
     const isHeard = this.#isHeard.getOrInsertComputed(event.type, () =>
@@ -93,7 +96,7 @@ export class LiveMonitor {
     };
   }
 
-  /** Those of a run's observations for which the monitor had a transition. */
+  /** Filters a run's observations to those for which the monitor had a transition. */
   selectUsed<Observed extends { readonly event: EventData }>(all: readonly Observed[]): Observed[] {
     const budget = { workMax: 0, hasTime: undefined, spent: 0 };
     let moment = this.start;
@@ -103,7 +106,10 @@ export class LiveMonitor {
     });
   }
 
-  /** The step of a `linearizable` monitor. Its chart would search after each call too, and couldn't stop in time. */
+  /**
+   * Takes the step of a `linearizable` monitor without its chart. The chart would search after each call as well as
+   * each answer, and couldn't stop at the deadline.
+   */
   #extendHistory(
     rules: HistoryRules,
     before: MonitorMoment,
@@ -140,7 +146,9 @@ export class LiveMonitor {
     return { ...next, whyUnknown: limitText(history, work <= budget.workMax) };
   }
 
-  /** The step of an `observer` that only changes its memory. XState would take ten times as long. */
+  /**
+   * A fast path for an `observer` rule that only changes the monitor's context. XState would take ten times as long.
+   */
   #applyRule(snapshot: Snapshot, event: EventData): readonly Snapshot[] | undefined {
     const own = monitorRules.get(this.#chart.config);
     if (own?.kind !== 'observer' || !Object.hasOwn(own.rules, event.type)) return undefined;
@@ -150,7 +158,9 @@ export class LiveMonitor {
       : [withContext(snapshot, Object.assign({}, snapshot.context, change))];
   }
 
-  /** The states that the chart passes. As in a search, actions that are plain functions don't run. */
+  /**
+   * The states that the chart passes through on an event. As in a search, actions that are plain functions don't run.
+   */
   #transition(snapshot: Snapshot, event: EventData): readonly Snapshot[] {
     const scope = scopeFor(
       ({ type, params }) => {

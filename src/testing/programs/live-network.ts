@@ -34,15 +34,18 @@ export interface LiveMessage extends StepOffer {
   readonly from: ProcessId;
   readonly receiver: LiveProcess;
   readonly packet: Packet;
-  /** Its queue among those of its channel. Undefined if it is unordered. */
+  /** The index of the message's FIFO queue within its channel. Undefined if the message is unordered. */
   readonly queue: number | undefined;
   readonly sentMs: number;
-  /** The key of the step that has sent it. */
+  /** The key of the step that sent the message. */
   readonly cause: number;
-  /** How often its sender had started when it was sent. */
-  readonly life: number;
-  /** The restarts that its sender had heard of, so that a proxy can speak for a client. */
-  readonly heardLives: LiveProcess['heardLives'];
+  /** The sender's incarnation: how often it had started when it sent the message. */
+  readonly incarnation: number;
+  /**
+   * The latest incarnations of other processes that the sender knew of. With these, a proxy can relay a client's
+   * restart.
+   */
+  readonly heardIncarnations: LiveProcess['heardIncarnations'];
   /** For the reply of a server that can crash, the request that it answers. */
   readonly request?: Packet;
 }
@@ -57,13 +60,13 @@ export interface LostInCrash {
 interface ConnectionEnd {
   /** Whether the process has got `connected`, so that it is owed a `disconnected`. */
   isNotified: boolean;
-  /** False while the process would still write to an earlier connection. */
+  /** False while the process hasn't learned of this connection, and would still write to the previous connection. */
   maySend: boolean;
 }
 
 /** The messages, the partition and the connections of a live run. */
 export class LiveNetwork {
-  /** In the order in which they were sent. */
+  /** The in-flight messages, in the order in which they were sent. */
   inFlight: LiveMessage[] = [];
   partition: Partition | undefined;
   /** The messages of the current step that were lost as soon as they were sent. */
@@ -72,9 +75,12 @@ export class LiveNetwork {
   readonly #run: LiveRun;
   readonly #model: Model;
   readonly #hasQueues: boolean;
-  /** By channel, as far as it is known. */
+  /** A cache of whether the partition blocks each channel. */
   #areCut: boolean[] = [];
-  /** By the channel on which an end sends. Undefined unless the order is `connections`. */
+  /**
+   * The ends of the open connections, each under the channel on which it sends. Undefined unless the network's order is
+   * `connections`.
+   */
   readonly #ends: Map<number, ConnectionEnd> | undefined;
 
   constructor(run: LiveRun, model: Model) {
@@ -125,12 +131,12 @@ export class LiveNetwork {
     ];
   }
 
-  /** The requests that can overtake those of their client's earlier lives: see `late-requests.ts`. */
+  /** The requests of restarted clients that can overtake requests sent before the crash. See `late-requests.ts`. */
   listOvertaking(): readonly LiveMessage[] {
     return this.inFlight.filter((message) => this.#queueAfterOvertaking(message) !== undefined);
   }
 
-  /** Takes one of {@link listOvertaking}. Returns false for another message. */
+  /** Moves a request from {@link listOvertaking} ahead in its queue. Returns false for any other message. */
   overtake(message: LiveMessage): boolean {
     const queue = this.#queueAfterOvertaking(message);
     if (queue === undefined) return false;
@@ -140,9 +146,9 @@ export class LiveNetwork {
   }
 
   #queueAfterOvertaking(message: LiveMessage): readonly LiveMessage[] | undefined {
-    const { from, life, receiver } = message;
+    const { from, incarnation, receiver } = message;
     const traits = receiver.declaration.server?.lateRequests;
-    if (traits === undefined || life === 1 || !this.mayFail(message)) return undefined;
+    if (traits === undefined || incarnation === 1 || !this.mayFail(message)) return undefined;
     const queue = this.inFlight.filter(({ channel }) => channel === message.channel);
     const events = queue.map(eventOf);
     return overtaking(traits, from, events, queue.indexOf(message))?.map(({ at, fields }) => {
@@ -151,7 +157,7 @@ export class LiveNetwork {
     });
   }
 
-  /** Lets client libraries react to the crash of a server: see `server-crashes.ts`. */
+  /** Resends the requests that client libraries would retry after a server crashes. See `server-crashes.ts`. */
   resendAfterCrash(server: LiveProcess): void {
     const resends = server.declaration.server?.connection?.resends;
     // With the order `connections`, a client hears of the crash, and reacts itself.
@@ -191,7 +197,7 @@ export class LiveNetwork {
     });
   }
 
-  /** Takes one of {@link listCrashLosses}. */
+  /** Applies a loss from {@link listCrashLosses}: drops the message, and retries the request if the client would. */
   loseInCrash({ message, loss }: LostInCrash): void {
     this.#remove(message);
     if (loss === 'lost') return;
@@ -238,8 +244,8 @@ export class LiveNetwork {
       queue: queue ?? (this.#ends && 0),
       sentMs: this.#run.elapsedMs,
       cause: this.#run.steps.at(-1)?.key ?? -1,
-      life: sender.starts,
-      heardLives: sender.heardLives,
+      incarnation: sender.starts,
+      heardIncarnations: sender.heardIncarnations,
     };
   }
 
@@ -249,13 +255,17 @@ export class LiveNetwork {
 
   /** The messages that can be delivered now. */
   listDeliverable(): readonly LiveMessage[] {
-    /** For each channel, a bit for each queue whose head has been seen. A notice is in all queues. */
+    /**
+     * A bit mask for each channel, of the queues whose first message has been seen. A notice such as `connected`
+     * belongs to all queues.
+     */
     const seen: number[] = [];
     return this.inFlight.filter((message) => {
       const { from, receiver, channel, queue } = message;
       const { kind } = message.packet;
       if (receiver.instance === undefined || receiver.isPaused || isOverdue(receiver)) return false;
-      // An asynchronous start may need a reply, so other messages don't hold that up.
+      // A program that is still starting may wait for a reply, so queued messages and requests must not block that
+      // reply.
       const isStarting = receiver.output.context === undefined;
       if (isStarting && (kind === 'message' || kind === 'request')) return false;
       if (queue !== undefined) {
@@ -268,7 +278,7 @@ export class LiveNetwork {
     });
   }
 
-  /** Whether a message can arrive before all that are ahead of it in its queue. */
+  /** Whether a message can overtake all messages ahead of it in its queue, because they are concurrent calls. */
   #isConcurrentCall(message: LiveMessage): boolean {
     const { from, process: to, channel, queue } = message;
     // With the order `connections`, the program opens one connection itself.
@@ -298,7 +308,7 @@ export class LiveNetwork {
     this.#ends!.set(back, { isNotified: true, maySend: true });
   }
 
-  /** Loses a message, and with it its connection. */
+  /** Drops a message. If the network has connections, this also breaks the message's connection. */
   drop(message: LiveMessage): void {
     this.#remove(message);
     const sender = this.#run.findProcess(message.from);
@@ -352,7 +362,7 @@ export class LiveNetwork {
     );
   }
 
-  /** Closes one end of a connection, and discards what is on its way there. */
+  /** Closes one end of a connection, and discards the messages in flight to that end. */
   #close(own: LiveProcess, peer: LiveProcess): void {
     const outgoing = this.#channelBetween(own, peer);
     const incoming = this.#channelBetween(peer, own);
@@ -374,7 +384,7 @@ export class LiveNetwork {
   }
 }
 
-/** A reply without its request in the body, where a program would see it. */
+/** Moves the copy of the request out of a reply's body, where a program would see it, into the field `request`. */
 function withRequestApart(message: LiveMessage): LiveMessage {
   const { packet } = message;
   if (!isObject(packet.body) || !(requestField in packet.body)) return message;
@@ -396,7 +406,7 @@ function isOverdue({ declaration, output, clockMs }: LiveProcess): boolean {
   );
 }
 
-/** A message as the chart of a ready-made server reads it. */
+/** Converts a message to the event that the chart of a ready-made server receives. */
 function eventOf({ packet }: LiveMessage) {
   return { ...packetEvent(packet), type: findMessageType(packet.body) ?? packet.type };
 }

@@ -25,35 +25,41 @@ import { ProgramInstance } from './program-instance.ts';
 /** A process of a live run. */
 export interface LiveProcess {
   readonly id: ProcessId;
-  /** Its index among all processes. */
+  /** The index of the process in the run's `processes`. */
   readonly index: number;
   readonly declaration: ProcessDeclaration;
   readonly disk: Map<string, unknown>;
   readonly faults: Partial<Record<FaultKind, number>>;
-  /** Undefined while it is down. */
+  /** The running program or chart. Undefined while the process is down. */
   instance: Instance | undefined;
-  /** That of its last step. */
+  /** The output of the process's last step. */
   output: InstanceOutput;
-  /** What properties see. Undefined until its first start has finished. */
+  /** The state that properties see. Undefined until the process's first start has finished. */
   context: InstanceOutput['context'];
-  /** The timers of its chart, as of its last write. Some servers store them. */
+  /** The timers of the process's chart, as of its last write to disk. Some servers keep their timers across a crash. */
   timers?: ChartSetup['timers'];
   clockMs: number;
   isPaused: boolean;
   starts: number;
-  /** For each other process, the latest of its starts that a delivered message has come after, directly or through others. */
-  heardLives: ReadonlyMap<ProcessId, number>;
+  /**
+   * The latest incarnation (number of starts) of each other process that this process has heard from, directly or
+   * through other processes.
+   */
+  heardIncarnations: ReadonlyMap<ProcessId, number>;
 }
 
-/** A move that a run has taken, with what came of it. Its `amount` and `cut` are those that have had an effect. */
+/**
+ * A step that a run has taken. Its `amount` and `cut` are the values that took effect, which may differ from those
+ * chosen.
+ */
 export interface LiveStep extends Pick<ChosenMove<LiveOffer>, 'kind' | 'offer'> {
-  /** Identifies the step, also in the runs that shrinking makes of this one. */
+  /** Identifies the step. The key stays the same when shrinking replays the step in a shorter run. */
   readonly key: number;
-  /** The index of its offer among those of its kind. */
+  /** The index of the step among the enabled steps of its kind. */
   readonly index: number;
   amount: number;
   cut: number | undefined;
-  /** If a crash has ended the step: all its effects, and those that have happened. */
+  /** Set if a crash interrupted the step: all effects of the step, and those that happened before the crash. */
   interrupted?: {
     readonly all: readonly InstanceEffect[];
     readonly done: readonly InstanceEffect[];
@@ -62,13 +68,13 @@ export interface LiveStep extends Pick<ChosenMove<LiveOffer>, 'kind' | 'offer'> 
   overtaken?: LiveOffer | undefined;
 }
 
-/** What decides a run, besides its moves. */
+/** The settings that determine a run, together with its choices of steps. */
 export interface RunConditions {
   /** Decides the inputs of charts and the random numbers of programs. */
   readonly seed: number;
-  /** Whether other steps can happen while a program waits for an immediate or for real work. */
+  /** Whether other steps can happen while a program waits for an immediate or for real I/O. */
   readonly isInterleaved?: boolean;
-  /** If given, clocks disagree: the date of each process is so far ahead, and a tick may leave out a clock. */
+  /** How far ahead each process's `Date` is. If given, clocks disagree, and a tick may also skip one clock. */
   readonly dateOffsetsMs?: readonly number[] | undefined;
 }
 
@@ -80,13 +86,16 @@ export interface LiveRunOptions extends RunConditions {
   readonly isRecorded?: boolean;
   /** Whether to keep the states as properties see them. */
   readonly keepsViews?: boolean;
-  /** Once this returns false, a calm end or the search of a `linearizable` monitor is given up. */
+  /** Once this returns false, the run abandons its final liveness phase and any search of a `linearizable` monitor. */
   readonly hasTime?: (() => boolean) | undefined;
   /** A lower limit for each search of a `linearizable` monitor. */
   readonly historyWorkMax?: number | undefined;
 }
 
-/** A program whose start makes more calls than these keeps its last context while it is down. */
+/**
+ * The most calls to answer while computing the context with which a crashed program would restart. If its start needs
+ * more, properties see its last context.
+ */
 const recoveryCallsMax = 1000;
 
 const beforeStart: InstanceOutput = {
@@ -106,23 +115,23 @@ export class LiveRun {
   readonly network: LiveNetwork;
   readonly judge: RunJudge;
   readonly steps: LiveStep[] = [];
-  /** Every start of a program. */
+  /** The instances of the programs, one for each start or restart. */
   readonly programs: ProgramInstance[] = [];
-  /** In a recorded run: the first state, and that after each step. */
+  /** In a recorded run: the initial state, and the state after each step. */
   readonly snapshots: RunSnapshot[] = [];
   readonly faults: Partial<Record<FaultKind, number>> = {};
   faultCount = 0;
   offers: LiveOffers;
-  /** The true time since the start. Without `timed`, that of the clock that is furthest ahead. */
+  /** The true time since the start of the run. Without timed timeouts, the time of the clock that is furthest ahead. */
   elapsedMs = 0;
   /** The longest delay of a timer, and the longest crash, pause or partition. */
   timerMaxMs = 0;
   outageMaxMs = 0;
   /** The uncaught errors of programs. */
   readonly errors: ({ readonly process: ProcessId } & Thrown)[] = [];
-  /** Where the calm end has begun. */
+  /** The step and time at which the calm end began: the final phase without faults, which judges liveness. */
   calm: { readonly stepCount: number; readonly elapsedMs: number } | undefined;
-  /** When each current outage has begun, by its process. The key of a partition is empty. */
+  /** When each ongoing crash, pause or partition began, by process id. A partition has the key ''. */
   readonly #outages = new Map<string, number>();
   #stimulusMax = 0;
   #keyMax = 0;
@@ -160,7 +169,7 @@ export class LiveRun {
       clockMs: 0,
       isPaused: false,
       starts: 0,
-      heardLives: new Map(),
+      heardIncarnations: new Map(),
     }));
     this.network = new LiveNetwork(this, live.model);
     this.judge = new RunJudge(this);
@@ -171,7 +180,7 @@ export class LiveRun {
     return this.processes[this.live.ids.indexOf(id)]!;
   }
 
-  /** Takes one of the current offers, and judges the state after it. */
+  /** Takes one of the enabled steps, and evaluates the properties in the resulting state. */
   async take({ kind, offer, amount = 0, cut }: ChosenMove<LiveOffer>, key = this.#keyMax + 1) {
     const index = this.offers.list(kind).indexOf(offer);
     const step: LiveStep = { kind, offer, amount, cut: undefined, key, index };
@@ -182,9 +191,10 @@ export class LiveRun {
     if (kind === 'crash') await this.#crash(process);
     else if (input?.kind === 'start') await this.#start([process], cut);
     else if (input !== undefined) {
-      // The others must see the time at which this timer fires, because that may end a lease.
+      // The other processes must first see the time at which this timer fires, because a lease may have expired by
+      // then.
       if (kind === 'timeout' && this.isVolatile()) await this.#refresh(process);
-      // Most steps are synchronous, and each `await` costs a tenth of one.
+      // Await only real promises: most steps are synchronous, and an `await` adds a tenth to their cost.
       const output = process.instance!.step(input, process.clockMs);
       const isUp = this.#apply(process, 'then' in output ? await output : output, cut);
       if (!isUp) await this.#crash(process);
@@ -201,14 +211,17 @@ export class LiveRun {
     switch (kind) {
       case 'deliver':
         this.network.deliver(message);
-        for (const [id, life] of [...message.heardLives, [message.from, message.life] as const])
-          if (life > (process.heardLives.get(id) ?? 1))
-            process.heardLives = new Map(process.heardLives).set(id, life);
+        for (const [id, incarnation] of [
+          ...message.heardIncarnations,
+          [message.from, message.incarnation] as const,
+        ])
+          if (incarnation > (process.heardIncarnations.get(id) ?? 1))
+            process.heardIncarnations = new Map(process.heardIncarnations).set(id, incarnation);
         return {
           kind,
           from: message.from,
           packet: this.#inChosenOrder(step, message),
-          isFromEarlierLife: message.life < this.findProcess(message.from).starts,
+          isFromEarlierLife: message.incarnation < this.findProcess(message.from).starts,
         };
       case 'timeout':
       case 'tick':
@@ -251,14 +264,17 @@ export class LiveRun {
     this.#spend(kind, process);
   }
 
-  /** A repeated step keeps its number, because the program may decide something by it. */
+  /**
+   * Gives a stimulus its sequence number `n`. A replayed step keeps its number, because the program's behavior may
+   * depend on it.
+   */
   #numberStimulus(step: LiveStep): InstanceInput {
     step.amount ||= this.#stimulusMax + 1;
     this.#stimulusMax = Math.max(this.#stimulusMax, step.amount);
     return { kind: 'stimulus', event: { type: step.offer.type, n: step.amount } };
   }
 
-  /** Applies the `anyOrder` of the sender's role. */
+  /** Randomly permutes the lists in a message whose order the sender's role leaves open with `anyOrder`. */
   #inChosenOrder(step: LiveStep, { from, packet }: LiveMessage) {
     const { declaration } = this.findProcess(from);
     if (declaration.anyOrder === undefined || packet.kind === 'notice') return packet;
@@ -350,7 +366,7 @@ export class LiveRun {
       const other = this.findProcess(otherId);
       const isSilent = !other.instance || (other.isPaused && declaration.suspectsPaused === true);
       const isApart = network.isCut(id, otherId) || network.isCut(otherId, id);
-      const isKnown = other.starts <= (process.heardLives.get(otherId) ?? 1);
+      const isKnown = other.starts <= (process.heardIncarnations.get(otherId) ?? 1);
       return { starts: other.starts, isHeard: !isSilent && !isApart, isKnown };
     };
     const input = declaration.inputs[model.starts[seed % model.starts.length]![index]!];
@@ -367,7 +383,10 @@ export class LiveRun {
     });
   }
 
-  /** Lets the effects of a step happen, up to a crash. Returns whether the process is still up. */
+  /**
+   * Applies the effects of a step, or only some of them if a crash interrupts it. Returns whether the process is still
+   * up.
+   */
   #apply(process: LiveProcess, output: InstanceOutput, cut?: number): boolean {
     const { effects: all, thrown } = output;
     const isCut =
@@ -466,10 +485,11 @@ export class LiveRun {
 }
 
 /**
- * The effects that happen before a crash: the first few. In half of all cuts, the messages to some receivers also stay in
- * their buffers. Observations count up to the next write, because code often reports what it has just sent.
+ * The effects of a step that happen before a crash interrupts it: a prefix of the list. In half of the cases, the
+ * messages to some receivers are also lost in their send buffers. Observations are kept up to the first lost write,
+ * because code often reports what it has just sent.
  *
- * @param cut - Any whole number.
+ * @param cut - Any whole number, which selects the point of the crash.
  */
 function cutEffects(effects: readonly InstanceEffect[], cut: number): readonly InstanceEffect[] {
   const end = (cut % 2) + ((cut >> 1) % effects.length);

@@ -22,7 +22,7 @@ export interface RunSnapshot
   readonly model: Model;
   readonly processes: readonly Readonly<LiveProcess>[];
   readonly monitors: readonly MonitorMoment[];
-  /** Those of the last step. */
+  /** The observations of the last step. */
   readonly observations: readonly EventData[];
 }
 
@@ -56,7 +56,7 @@ export function liveEnvelope({ packet, from, process }: LiveMessage): Envelope {
   return { ...packetEvent(packet), from, to: process };
 }
 
-/** A state of a live run, as properties see it. Its methods are fields, so that a property can take them apart. */
+/** A state of a live run, as properties see it. Its methods are fields, so that a property can destructure them. */
 export class LiveView implements View {
   readonly parameters: View['parameters'];
   readonly processes: readonly ProcessView[];

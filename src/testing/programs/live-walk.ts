@@ -34,26 +34,28 @@ import { failsAlike, listCauses, shrinkLiveRun } from './shrink.ts';
 
 /** The options of random runs with live processes. */
 export interface LiveWalkOptions {
-  /** The maximum number of steps in a run, without its calm end. Default: 300. */
+  /**
+   * The maximum number of steps in a run, not counting the final fault-free phase that judges liveness. Default: 300.
+   */
   readonly stepsMax?: number | undefined;
   readonly faultWeight?: number | undefined;
   /** Whether to shrink a failure. True by default. */
   readonly shorten?: boolean | undefined;
   /** Whether there is time left to shrink and explain a failure. */
   readonly hasTime: () => boolean;
-  /** How many of these milliseconds the shrinking of one failure may take. By default, all. */
+  /** The most time to spend on shrinking one failure. Default: as long as `hasTime` allows. */
   readonly shrinkingMs?: number | undefined;
   /** The options or the command that repeat a failure, given the path of its shrunk run. */
   readonly repeatText: (path: string) => string;
 }
 
-/** The first runs are all repeated, and then one in so many. */
+/** The determinism check replays each of the first `repeatFirst` runs, and then one run in `repeatEvery`. */
 const repeatFirst = 5;
 const repeatEvery = 25;
-/** How many runs and steps look for a failure in a stricter model. */
+/** The most runs and steps to spend on reproducing a failure in a stricter model, such as one without reordering. */
 const probeRunsMax = 1000;
 const probeStepsMax = 100_000;
-/** How often Node's event loop gets a turn. Synchronous programs would never give it one. */
+/** How often to yield to Node's event loop. With synchronous programs, the runs would otherwise never yield. */
 const turnEveryMs = 20;
 
 /** Random runs of a model with programs or connections. The caller supplies the randomness, and decides when to stop. */
@@ -64,14 +66,14 @@ export class LiveWalk {
   readonly #failures = new Map<string, LiveRun>();
   /** The number of runs that have judged each property, or reached each goal. */
   readonly #judged = new Map<string, number>();
-  /** The liveness properties that were unmet in a calm end that was given up. */
+  /** The liveness properties that were still unmet when a run's final fault-free phase was abandoned as too long. */
   readonly #undecided = new Set<string>();
   /** The `linearizable` monitors that have given up on a history, with the cause. Later runs still look for a violation. */
   readonly #givenUp = new Map<string, string>();
   readonly #doubts = new Doubts();
   readonly #keys: MissingKeys;
   readonly #faults = new Map<FaultKind, number>();
-  /** The kinds of steps that were taken, each with its channel. */
+  /** For each kind of step, the channels on which it was taken. */
   readonly #actions = new Map<string, Set<number>>();
   readonly #totals = {
     walks: 0,
@@ -139,7 +141,8 @@ export class LiveWalk {
     try {
       await this.#requireRepeatable(run);
     } catch (error) {
-      // A cache of real work that all processes share takes a step only while it is empty. Without such steps, that is no difference.
+      // If processes share a cache of an I/O result, only the first run has a step for that I/O, so the replay differs.
+      // Retry without interleaving, where I/O has no steps.
       const mayBeCache = conditions.isInterleaved === true && this.#live.workLabels.size > 0;
       if (!mayBeCache || !(error instanceof FaultlineError) || error.code !== 'FL220') throw error;
       run = await runCalmly(this.#live, { ...options, isInterleaved: false }, drive);
@@ -153,7 +156,7 @@ export class LiveWalk {
     const { model } = this.#live;
     const { conditions, drive, stepCount } = readPath(path);
     const sought = Object.keys(model.properties).filter((name) => !declaredOf(model)[name]);
-    // Like the first random run, this one fills the caches that all processes share.
+    // Take a warm-up run without interleaving, as the first random run is, to fill the caches that all processes share.
     if (conditions.isInterleaved === true)
       await runCalmly(this.#live, { ...conditions, isInterleaved: false, sought: [] }, drive);
     const run = await runCalmly(this.#live, { ...conditions, sought, isRecorded: true }, drive);
@@ -163,10 +166,11 @@ export class LiveWalk {
     await this.#note(run);
   }
 
-  /** Repeats the processes of some runs alone. */
+  /** Checks a sample of the runs for determinism, by replaying each program alone with the same inputs. */
   async #requireRepeatable(run: LiveRun): Promise<void> {
     const number = this.#totals.walks + 1;
-    // New work may be for a promise that all runs share. If this run hasn't settled it, later ones would wait forever.
+    // A new kind of I/O may feed a promise that all runs share. If this run left that promise pending, later runs would
+    // wait forever.
     const hasNewWork = run.live.workLabels.size > this.#workLabelCount;
     this.#workLabelCount = run.live.workLabels.size;
     const isDue = number <= repeatFirst || number % repeatEvery === 0;
@@ -233,7 +237,8 @@ export class LiveWalk {
     const goals = properties.flatMap(({ name, kind }) =>
       showsWitness(kind) ? [[name, this.#judged.get(name) ?? 0] as const] : [],
     );
-    // A violation ends the runs early, and matters more.
+    // Report missing keys only without a violation, which matters more and also ends the runs before all keys have
+    // appeared.
     if (!this.isViolated) this.#keys.requirePossible();
     const audited = [...this.#doubts.list(), ...this.#keys.list()];
     return {
@@ -342,7 +347,10 @@ export class LiveWalk {
     return traceRecordedRun(run, notes, repeatText(path));
   }
 
-  /** The note on an assumption. None if the same failure also occurs where the assumption is true. */
+  /**
+   * Reruns the test in a model where an assumption holds. Returns a note about the assumption, or no note if the same
+   * failure occurs there too.
+   */
   async #probe(failed: LiveRun, { says, advice, stricter }: BrokenAssumption) {
     if (stricter === undefined) return [`${says} ${advice}`];
     const live = new LiveModel({ ...this.#live.model, ...stricter }, this.#live.modules);

@@ -6,7 +6,7 @@ import { setKey } from '../../protocol/values/copies.ts';
 import { isObject, isPlainObject } from '../../protocol/records.ts';
 import type { Packet } from './instance.ts';
 
-/** Deeper data probably contains itself. */
+/** Data that is nested deeper than this is assumed to be circular. */
 const depthMax = 500;
 
 const textMax = 300;
@@ -16,7 +16,9 @@ const hexBytesMax = 16;
 /** A printable character, tab or line break in UTF-8, for bytes that are read as Latin-1. */
 const character =
   /[\t\n\r -~]|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g;
-/** Shorter runs of characters are common in random bytes. */
+/**
+ * Matches text within bytes: four printable characters, or three letters. Shorter sequences are common in random bytes.
+ */
 const readableRun = new RegExp(`((?:${character.source}){4,}|[A-Za-z]{3})`);
 
 type Bytes = ArrayBufferView | ArrayBuffer;
@@ -54,7 +56,10 @@ export function copyData(value: unknown, withBytes = copyBytes, depth = 0): unkn
   return copy;
 }
 
-/** Undefined for an object whose fields are all its data. */
+/**
+ * Copies bytes, a Map, a Set, a Date, an error or an object with `toJSON`. Undefined for any other object, which is
+ * copied field by field.
+ */
 function copySpecial(value: object, withBytes: typeof copyBytes, depth: number): unknown {
   const copy = <Part>(part: Part) => copyData(part, withBytes, depth) as Part;
   if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return withBytes(value);
@@ -80,7 +85,7 @@ export function findMessageType(body: unknown): string | undefined {
   return typeof type === 'string' || typeof type === 'number' ? String(type) : undefined;
 }
 
-/** A message as properties see it. Anything but a record is in the field `data`. */
+/** Converts a packet to the event that properties see. A body that isn't a plain object goes into the field `data`. */
 export function packetEvent({ type, body }: Packet): EventData {
   if (isPlainObject(body)) return { ...body, type };
   return body === undefined ? { type } : { type, data: body };
@@ -99,7 +104,7 @@ function bytesText(bytes: Bytes): string {
     : Buffer.from(bytes);
   const latin = buffer.toString('latin1');
   if (isUtf8(buffer) && latin.replaceAll(character, '') === '') return buffer.toString();
-  // Text is at the odd indices.
+  // `split` puts the captured text at the odd indices, and the other bytes at the even indices.
   const parts = latin.split(readableRun).map((part) => Buffer.from(part, 'latin1'));
   const texts = parts.map((part, at) => {
     if (at % 2 === 1 || part.length === 0) return part.toString();

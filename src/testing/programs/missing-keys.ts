@@ -22,11 +22,14 @@ import { liveEnvelope, LiveView, takeSnapshot } from './live-view.ts';
 
 type AbsentDoubt = Extract<Doubt, { readonly kind: 'absent name' }>;
 
-/** The reads of properties are recorded in so many runs. */
+/** The number of runs in which the keys that properties read are recorded. */
 const recordedRunsMax = 5;
-/** Of so many runs, the last state is kept. A property may read a key only in a rare state. */
+/** The number of runs whose last state is kept, because a property may read a key only in a rare state. */
 const lastViewsMax = 1000;
-/** In each of these runs, a property is called again until it has read this many values. That takes about 10 ms. */
+/**
+ * In each recorded run, a property is evaluated again on further states until it has read this many values. That takes
+ * about 10 ms.
+ */
 const readsMax = 4000;
 
 /**
@@ -36,18 +39,18 @@ const readsMax = 4000;
 export class MissingKeys {
   readonly #model: Model;
   readonly #spelling: Spelling;
-  /** By property. */
+  /** The keys that each property reads, by the property's name. */
   readonly #keys: ReadonlyMap<string, PropertyKeys>;
   readonly #recordedRuns: LiveRun[] = [];
   readonly #lastViews: View[] = [];
-  /** The contexts in these views, each with its role. */
+  /** The contexts of the processes in `#lastViews`, each with its role. */
   readonly #lastContexts: (readonly [string, readonly unknown[]])[] = [];
   /** The keys of all contexts. A property may ask every process for a key that only one role has. */
   readonly #contextKeys = new Set<string>();
-  /** The types of messages that properties ask for and that no run has sent, each with a property. */
+  /** The message types that a property asks for but no run has sent, each with the name of that property. */
   readonly #unsent = new Map<string, string>();
   readonly #sent = new Set<string>();
-  /** For each role that has started, whether its `state` has always listed its keys. */
+  /** For each role that has started, whether its `state` function always returns an object literal with fixed keys. */
   readonly #listsKeys = new Map<string, boolean>();
 
   constructor(model: Model) {
@@ -82,7 +85,8 @@ export class MissingKeys {
   }
 
   /**
-   * Refuses a key that can't exist, or that is misspelled. Any other key may just need a rarer run.
+   * Throws if a property reads a key that can't exist or is misspelled. Any other missing key may just appear in a
+   * rarer run.
    *
    * @throws FaultlineError `FL310`.
    */
@@ -136,8 +140,9 @@ export class MissingKeys {
   }
 
   /**
-   * Records the reads in the last states of the runs, and compares the texts in properties with those that have occurred. The
-   * keys that it returns may have existed in the middle of a run, so they are no doubts unless they are impossible.
+   * Evaluates the properties on the last state of each run, and checks the strings that they compare with against the
+   * strings that occurred. Returns the keys that they read but didn't find. Such a key may have existed in the middle
+   * of a run, so it is only reported if it can't exist.
    */
   #recordLastViews(): readonly AbsentDoubt[] {
     const model = this.#model;
@@ -158,7 +163,10 @@ export class MissingKeys {
     return listDoubts(late);
   }
 
-  /** Calls a property again on as many of some steps as it can read. A step is the views before and after it. */
+  /**
+   * Evaluates a property on a sample of steps, and records the keys that it reads. Each step is a pair of views: before
+   * and after.
+   */
   #recordSteps(
     name: string,
     keys: PropertyKeys,
@@ -180,7 +188,7 @@ export class MissingKeys {
       return keys.record(call, ownerOf);
     };
     const call = () => {
-      // The last state has the most data, and so tells how many states there is time for.
+      // The last state has the most data, so its number of reads determines how many states fit into the budget.
       const stride = Math.ceil((steps.length * (1 + recordAt(steps.length - 1))) / countMax);
       for (let at = 0; at < steps.length - 1; at += stride) recordAt(at);
     };
@@ -189,7 +197,7 @@ export class MissingKeys {
     requireKnownNames(model, spelling, { reader, declaration: property, call });
   }
 
-  /** A view that notes the types of messages for which a property asks. */
+  /** Wraps a view to record the message types that a property passes to `inFlight`. */
   #watchTypes(view: View, property: string): View {
     const inFlight = (type: string): unknown => {
       this.#unsent.set(type, property);
@@ -233,7 +241,7 @@ function doubt(property: string, absent: AbsentName): AbsentDoubt {
   return { kind: 'absent name', property, absent, extent: 'runs' };
 }
 
-/** The texts in the code of the programs and their helpers. A rarer run may put any of them into a state. */
+/** The string literals in the programs and their helpers. A rarer run may put any of these strings into a state. */
 function textsOfPrograms({ processes }: Model): readonly string[] {
   const functions = runFunctionsIn(processes.map(({ program }) => program));
   return [...functions, ...helpersOf(functions)]
@@ -260,7 +268,10 @@ function isMessageList(name: string): boolean {
   return name === 'messages' || name.startsWith('inFlight(');
 }
 
-/** Calls a property's conditions too. One of its functions may only work where another is true. */
+/**
+ * Evaluates a property's predicates and also its conditions, `when` and `whenever`. A predicate may only work in states
+ * where its condition is true.
+ */
 function callAll(property: Property, views: readonly View[]): void {
   callAgain(() => callWithViews(property, views));
   if ('when' in property) property.when?.(views[0]!);

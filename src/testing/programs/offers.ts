@@ -15,11 +15,11 @@ import type { InstanceInput } from './instance.ts';
 import type { LiveMessage, LostInCrash } from './live-network.ts';
 import type { LiveProcess, LiveRun } from './live-run.ts';
 
-/** Something that can happen in a live run, with what the run needs to let it happen. */
+/** A step that is enabled in a live run, with the data needed to take it. */
 export interface LiveOffer extends StepOffer, Partial<Pick<LiveMessage, 'packet' | 'cause'>> {
   readonly input?: InstanceInput;
   readonly partition?: Partition;
-  /** Present for a `drop` that the crash of a server causes. It takes no budget. */
+  /** Set for a `drop` that a server's crash causes. Such a drop doesn't count against the fault budget. */
   readonly inCrash?: LostInCrash;
 }
 
@@ -40,7 +40,7 @@ export class LiveOffers implements Offers<LiveOffer> {
     return offers;
   }
 
-  /** The wait for the first timer that has to fire, in any process that is awake. */
+  /** The time until the next timer that must fire, among the processes that are neither down nor paused. */
   get timerWaitMs(): number {
     let waitMs = Infinity;
     for (const { output, clockMs } of this.#run.processes.filter(isAwake)) {
@@ -51,12 +51,15 @@ export class LiveOffers implements Offers<LiveOffer> {
     return waitMs;
   }
 
-  /** How much time may pass on all clocks. With `timed`, time also waits for calls, and for messages that are due. */
+  /**
+   * How much time may pass on all clocks before a timer is due. With timed timeouts, pending calls and messages near
+   * their `delayMax` also hold time back.
+   */
   get slackMs(): number {
     return this.#findSlackMs();
   }
 
-  /** @param unawaited - A process for whose calls time doesn't wait. */
+  /** @param unawaited - A process whose pending calls don't hold time back. */
   #findSlackMs(unawaited?: LiveProcess): number {
     const { timeouts, tick = 1, delayMax = Infinity } = this.#model.time;
     let slackMs = this.timerWaitMs;
@@ -136,7 +139,10 @@ export class LiveOffers implements Offers<LiveOffer> {
     }
   }
 
-  /** The ticks in which the clock of one program stands still. */
+  /**
+   * One possible tick for each program, in which only that program's clock stands still. Empty unless clocks may
+   * disagree.
+   */
   #findSlowClocks(): readonly LiveOffer[] {
     const { options, processes } = this.#run;
     if (options.dateOffsetsMs === undefined) return [];
@@ -181,7 +187,8 @@ export class LiveOffers implements Offers<LiveOffer> {
         if (isTooEarly) continue;
         offers.push({
           process: id,
-          // A program has only one timer that can fire, and its delay is often random.
+          // A program's timer has no type: only one of its timers can fire next, and the delay that would name it is
+          // often random.
           type: output.chart ? timer.name : '',
           channel: index,
           input: { kind: 'timeout', timer },
@@ -224,7 +231,7 @@ export class LiveOffers implements Offers<LiveOffer> {
   }
 }
 
-/** The offer of a step that affects all processes. */
+/** The {@link LiveOffer} for a step that affects all processes, such as a tick or the healing of a partition. */
 export const everywhere: LiveOffer = { process: '', type: '', channel: -1 };
 
 const listPartitions = memoize((partitions: readonly Partition[]): readonly LiveOffer[] =>

@@ -29,12 +29,12 @@ export interface ProgramSetup {
   readonly live: LiveModel;
   readonly declaration: ProcessDeclaration;
   readonly disk: Disk;
-  /** Differs for each start in a run. */
+  /** The seed of the program's random numbers. Each start in a run gets a different seed. */
   readonly seed: number;
   readonly isInterleaved: boolean;
-  /** How far its `Date` is ahead of its clock. */
+  /** How far the program's `Date` is ahead of its clock. */
   readonly dateOffsetMs: number;
-  /** Whether its console prints. */
+  /** Whether the program's console output is printed. */
   readonly mayLog: boolean;
   /** The number of the run's current step, for errors. */
   readonly countSteps: () => number;
@@ -48,7 +48,7 @@ export interface LoggedStep {
   readonly output: InstanceOutput;
 }
 
-/** With more reads of the clock or more effects, a step is an endless loop. */
+/** A step with more clock reads than this, or more than `effectsMax` effects, counts as an endless loop. */
 const clockReadsMax = 1_000_000;
 const effectsMax = 100_000;
 
@@ -78,14 +78,14 @@ export class ProgramInstance implements Instance, SandboxedCode {
   error: FaultlineError | undefined;
   #handlers: ProgramHandlers | undefined;
   #input: InstanceInput = { kind: 'start' };
-  /** Undefined between steps. */
+  /** The effects of the current step so far. Undefined between steps. */
   #effects: InstanceEffect[] | undefined;
   #thrown: InstanceOutput['thrown'];
   #clockReads = 0;
   #requestCount = 0;
   readonly #requests = new Map<string, (reply: unknown) => void>();
   readonly #calls: Pending[] = [];
-  /** The notices about connections that have arrived before the handlers. */
+  /** The `connected` and `disconnected` notices that arrived before an asynchronous start had returned the handlers. */
   readonly #early: (() => void)[] = [];
 
   constructor(setup: ProgramSetup) {
@@ -141,7 +141,7 @@ export class ProgramInstance implements Instance, SandboxedCode {
     }
   }
 
-  /** All that can finish in the next step. Calls finish in order, and real work in any order. */
+  /** The operations that can finish in the next step. Calls finish in order, and real I/O in any order. */
   #listPending(): readonly Pending[] {
     const pending = this.loop.listPending();
     const [call] = this.#calls;
@@ -150,14 +150,14 @@ export class ProgramInstance implements Instance, SandboxedCode {
 
   #answer(name: string): void {
     const pending = this.#listPending();
-    const chosen = pending[nameApart(pending).indexOf(name)];
+    const chosen = pending[uniqueLabels(pending).indexOf(name)];
     if (chosen === undefined) throw this.differ(`it doesn't repeat: "${name}" is not open`);
     chosen.finish();
   }
 
   #setHandlers(made: unknown = {}): void {
     const fix = 'return { receive: (message, from) => …, stimuli: { name: (n) => … } }.';
-    this.#inGlue('the result of its start is invalid', fix, () => {
+    this.#inHarness('the result of its start is invalid', fix, () => {
       if (!isPlainObject(made)) throw new TypeError('it is not an object literal');
       requireKeys('it', made, handlerKeys);
       const { stimuli, ...others } = made;
@@ -201,7 +201,7 @@ export class ProgramInstance implements Instance, SandboxedCode {
       countOpenSteps(-1);
     }
     if (this.error !== undefined) throw this.error;
-    // Messages wait for an asynchronous start anyway.
+    // Don't warn about I/O that can't be interleaved during an asynchronous start: messages wait for the start anyway.
     if (this.#handlers === undefined) this.work.forgetAtomic();
     this.work.endStep((site) => listUserFrames(site, this.setup.live));
     const next = this.loop.nextTimer();
@@ -218,7 +218,9 @@ export class ProgramInstance implements Instance, SandboxedCode {
           : [{ name: String(delayMs), delayMs, dueMs: next.dueMs, isImmediate }],
       stimuli: seen!.stimuli,
       answers:
-        pending.length === 0 ? [] : nameApart(pending).map((actor) => ({ actor, outcome: 'done' })),
+        pending.length === 0
+          ? []
+          : uniqueLabels(pending).map((actor) => ({ actor, outcome: 'done' })),
       isVolatile: this.#clockReads > reads,
     };
     this.#effects = undefined;
@@ -227,7 +229,10 @@ export class ProgramInstance implements Instance, SandboxedCode {
     return output;
   }
 
-  /** After an uncaught error, the data may be half changed, so it isn't read. */
+  /**
+   * Reads the program's state and enabled stimuli. After an uncaught error, the state may be inconsistent, so the
+   * previous state is returned.
+   */
   #inspect(): Pick<InstanceOutput, 'context' | 'stimuli'> {
     const handlers = this.#handlers;
     if (handlers === undefined || this.#thrown !== undefined) {
@@ -235,13 +240,13 @@ export class ProgramInstance implements Instance, SandboxedCode {
     }
     const fix =
       'correct the function so that it works after every step, as in state: () => ({ term, log }).';
-    const context = this.#inGlue('its state() fails', fix, () => {
+    const context = this.#inHarness('its state() fails', fix, () => {
       const copy = handlers.state === undefined ? {} : copyData(handlers.state());
       if (isPlainObject(copy)) return copy;
       throw new TypeError('its result is not a record');
     });
     const stimuli: EventData[] = [];
-    this.#inGlue('its accepts() fails', 'correct it: it must work after every step.', () => {
+    this.#inHarness('its accepts() fails', 'correct it: it must work after every step.', () => {
       for (const type in handlers.stimuli) {
         if (handlers.accepts === undefined || handlers.accepts(type)) stimuli.push({ type });
       }
@@ -249,7 +254,10 @@ export class ProgramInstance implements Instance, SandboxedCode {
     return { context, stimuli };
   }
 
-  /** The user's `state`, to read its code. Undefined until the start has finished. */
+  /**
+   * The program's `state` function, whose source code shows which keys it returns. Undefined until the start has
+   * finished.
+   */
   get stateFunction(): (() => unknown) | undefined {
     return this.#handlers && (Reflect.get(this.#handlers, 'state') ?? (() => ({})));
   }
@@ -308,7 +316,7 @@ export class ProgramInstance implements Instance, SandboxedCode {
         throw this.#fail('FL223', 'an observation has no type', "write observe({ type: '…' }).");
       },
       load: (specifier) =>
-        this.#inGlue(
+        this.#inHarness(
           `it can't load "${specifier}"`,
           'name an installed package or a file that loads without errors and has no top-level `await`.',
           () => live.modules.load(role, specifier, loaded) as never,
@@ -328,7 +336,8 @@ export class ProgramInstance implements Instance, SandboxedCode {
   }
 
   #request(to: string, message: unknown, timeoutMs = Infinity): Promise<unknown> {
-    // The seed keeps a late reply from resolving a request of a later start.
+    // The id includes the seed, which differs for each start, so that a late reply can't resolve a request made after a
+    // restart.
     const id = `${this.setup.seed} ${this.#requestCount++}`;
     const type = this.nameMessage(message, 'request');
     this.#send(to, { kind: 'request', type, body: this.#copy('a message', message), id });
@@ -358,7 +367,7 @@ export class ProgramInstance implements Instance, SandboxedCode {
   nameMessage(message: unknown, otherwise: string): string {
     const { typeOf } = this.setup.declaration.program!;
     const fix = 'let it accept every message that the role sends.';
-    const named = typeOf && this.#inGlue('its typeOf() fails', fix, () => typeOf(message));
+    const named = typeOf && this.#inHarness('its typeOf() fails', fix, () => typeOf(message));
     return String(named ?? findMessageType(message) ?? otherwise);
   }
 
@@ -391,11 +400,14 @@ export class ProgramInstance implements Instance, SandboxedCode {
 
   #copy(what: string, value: unknown): unknown {
     const fix = 'pass on only JSON, text or bytes.';
-    return this.#inGlue(`${what} can't be copied`, fix, () => copyData(value));
+    return this.#inHarness(`${what} can't be copied`, fix, () => copyData(value));
   }
 
-  /** Runs code whose errors are those of the test, and not bugs of the process. */
-  #inGlue<Result>(problem: string, fix: string, code: () => Result): Result {
+  /**
+   * Runs code that connects the program to the test, such as `state()`. Its errors are reported as mistakes in the
+   * test, not as bugs of the program.
+   */
+  #inHarness<Result>(problem: string, fix: string, code: () => Result): Result {
     try {
       return code();
     } catch (cause) {
@@ -448,7 +460,7 @@ export function listUserFrames(error: unknown, { modules }: LiveModel): readonly
 }
 
 /** The labels, with a number after each repetition: `fs.stat`, `fs.stat #2`. */
-function nameApart(pending: readonly Pending[]): readonly string[] {
+function uniqueLabels(pending: readonly Pending[]): readonly string[] {
   if (pending.length === 1) return [pending[0]!.label];
   const counts = new Map<string, number>();
   return pending.map(({ label }) => {

@@ -16,14 +16,14 @@ import type { SandboxedCode } from './sandboxed-code.ts';
 
 type NodeFunction = (...given: unknown[]) => unknown;
 
-/** Work whose callback Node runs as soon as the work ends. */
+/** Asynchronous work that can't be interleaved with other steps, because Node runs its callback as soon as it ends. */
 interface AtomicWork {
   readonly kind: keyof typeof atomicNames;
   readonly site: Error;
   readonly isBusy: () => boolean;
 }
 
-/** How a result names each kind of such work. */
+/** The name of each kind of {@link AtomicWork} in the test's report. */
 const atomicNames = {
   file: 'a file operation',
   crypto: 'a function of crypto',
@@ -37,9 +37,12 @@ const handleMethods = [
   ...['sync', 'datasync', 'stat', 'chmod', 'chown', 'utimes', 'close'],
 ];
 
-/** After this many promises, the gap between two looks for an `import()` grows by one. A look takes about 10 µs. */
+/**
+ * Promises are sampled to detect `import()`. The gap between samples grows by one after this many promises. A sample
+ * takes about 10 µs.
+ */
 const promisesPerGap = 100;
-/** The async hook takes the rest of these frames. */
+/** How many stack frames to read when looking for an `import()`. Most of them belong to the async hook. */
 const importFramesMax = 9;
 
 /**
@@ -50,22 +53,31 @@ const importFramesMax = 9;
  * atomic: its callback runs in the same step, and the result of the test says so.
  */
 export class ProgramWork {
-  /** The results that the program hasn't got yet, in the order in which their work was started. */
+  /** The results that the program hasn't received yet, in the order in which their work was started. */
   results: readonly Pending[] = [];
   readonly #program: SandboxedCode;
   #runningCount = 0;
-  /** By async id. */
+  /** The running work that can't be interleaved with other steps, by async id. */
   readonly #atomic = new Map<number, AtomicWork>();
-  /** The atomic work of the current step, without that inside a `call`. */
+  /**
+   * The work of the current step that couldn't be interleaved, to be named in the report. Work inside a `call` is left
+   * out.
+   */
   #unreported: Pick<AtomicWork, 'kind' | 'site'>[] = [];
   #openCallCount = 0;
   /** Whether the current step has been seen to call `import()`. */
   #isImporting = false;
-  /** The promises of such imports. A hook can't wait for a promise that is still being made, so {@link awaitsImport} does. */
+  /**
+   * The promises of the detected `import()` calls. The async hook sees them before they are fully constructed, so
+   * {@link awaitsImport} subscribes to them later.
+   */
   readonly #imports: Promise<unknown>[] = [];
   #openImportCount = 0;
   readonly #openFiles = new Set<number | FileHandle | Dir>();
-  /** This hook slows down every promise, so it is enabled only once there is atomic work. */
+  /**
+   * Detects the end of work that can't be interleaved. The hook slows down every promise, so it is enabled only when
+   * such work starts.
+   */
   readonly #atomicEnds = createHook({ after: (id) => this.#endAtomic(id) });
 
   constructor(program: SandboxedCode) {
@@ -107,10 +119,13 @@ export class ProgramWork {
     });
   }
 
-  /** @param begin - Starts the work outside of the program. At its end, the work passes on a function that delivers its result. */
+  /**
+   * @param begin - Starts the work outside the program. When the work ends, it calls `end` with a function that
+   * delivers the result.
+   */
   #start(label: string, begin: (end: (deliver: () => void) => void) => unknown): unknown {
     const { loop } = this.#program;
-    // A module loads only once for all runs, so a step for its work would not repeat.
+    // Work for loading a module gets no step: a module loads only once for all runs, so that step couldn't be replayed.
     const isOnce = callers().some(({ file }) => isModuleLoader(file));
     let deliver: () => void;
     const run = loop.keepStores(() => deliver());
@@ -136,14 +151,15 @@ export class ProgramWork {
       loop.enterPhase('poll', true);
       run();
     };
-    // These functions open and close their file.
+    // `readFile`, `writeFile` and `appendFile` also open and close the file, so they need more than one request to the
+    // thread pool.
     const notIn = loop.pollPhaseBefore(/^fs\.(?:read|write|append)File$/.test(label) ? 2 : 1);
     this.results = [...this.results, { label, finish, notIn }];
     this.#program.setup.live.workLabels.add(label);
     loop.isAsync = true;
   }
 
-  /** Whether the step has to wait. */
+  /** Whether real work is still running, so that the current step can't end yet. */
   isBusy(): boolean {
     for (const work of this.#atomic.values()) if (work.isBusy()) return true;
     return this.#runningCount > 0;
@@ -159,7 +175,7 @@ export class ProgramWork {
     return this.#openImportCount > 0;
   }
 
-  /** Takes over work that no wrapper has seen. An async hook calls this, so it must not throw. */
+  /** Tracks work that was started without a wrapped function. An async hook calls this, so it must not throw. */
   adopt(id: number, kind: 'file' | 'crypto' | 'zlib', resource: object): void {
     const isPromised =
       kind === 'crypto' && callers().some(({ file, name }) => startsWebCrypto(file, name));
@@ -168,7 +184,10 @@ export class ProgramWork {
     this.#atomicEnds.enable();
   }
 
-  /** Synchronous work, such as `gzipSync`, has no callback, and so never comes here. */
+  /**
+   * Records that the callback of unwrapped work has run. Synchronous work, such as `gzipSync`, has no callback and is
+   * never recorded.
+   */
   #endAtomic(id: number): void {
     const work = this.#atomic.get(id);
     if (work === undefined) return;
@@ -177,8 +196,8 @@ export class ProgramWork {
   }
 
   /**
-   * Notes a new promise of the program. An `import()` can't be wrapped, and shows only in the stacks of its promises. So
-   * this looks at a sample of all promises, and after a hit at all of that step.
+   * Notes a new promise of the program. An `import()` can't be wrapped, and shows only in the stacks of its promises.
+   * So this samples the promises' stacks, and after a hit checks every promise until the step ends.
    */
   notePromise(promise: Promise<unknown>): void {
     const { promises } = this.#program.setup.live;
@@ -192,7 +211,10 @@ export class ProgramWork {
     if (this.#openCallCount === 0) this.#unreported.push({ kind: 'import', site: captureSite() });
   }
 
-  /** Runs the work of a `call`. Other steps have had their turn before it, so it may be atomic. */
+  /**
+   * Runs the work of a `call`. Other steps could already happen before the call finished, so its I/O needs no
+   * interleaving or warning.
+   */
   runInCall(work: () => unknown): unknown {
     const close = () => void (this.#openCallCount -= 1);
     let result: unknown;
@@ -205,7 +227,7 @@ export class ProgramWork {
     }
   }
 
-  /** Adds the atomic work of the step that ends to the result of the test. */
+  /** Ends a step, and adds the work that couldn't be interleaved to the test's report. */
   endStep(listUserFrames: (site: Error) => readonly string[]): void {
     this.#isImporting = false;
     if (this.#unreported.length === 0) return;
@@ -219,7 +241,7 @@ export class ProgramWork {
     }
   }
 
-  /** Leaves the atomic work of this step so far out of the result. */
+  /** Keeps the current step's work so far out of the report on work that couldn't be interleaved. */
   forgetAtomic(): void {
     this.#unreported = [];
   }
@@ -233,7 +255,7 @@ export class ProgramWork {
     this.#openFiles.delete(descriptor as number);
   }
 
-  /** A program that stops in the middle of its work will never close its files. */
+  /** Closes the files that a program leaves open if it stops in the middle of its work. */
   stop(): void {
     this.#atomicEnds.disable();
     if (this.#program.loop.listPending().length === 0) return;
@@ -242,7 +264,7 @@ export class ProgramWork {
         if (typeof file === 'number') closeSync(file);
         else file.close().catch(() => undefined);
       } catch {
-        // Other code has closed it.
+        // The file is already closed.
       }
     }
     this.#openFiles.clear();

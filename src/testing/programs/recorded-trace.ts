@@ -22,17 +22,20 @@ import { listUserFrames } from './program-instance.ts';
 import { thrownText } from './repeat.ts';
 import { listCauses } from './shrink.ts';
 
-/** A calm end is shown up to its last change of a state, within these limits. The rest is one step in which time passes. */
+/**
+ * Bounds on how many steps of a run's final fault-free phase a trace shows. It shows them up to the last state change,
+ * and sums up the rest as one step in which time passes.
+ */
 const calmStepsMin = 8;
 const calmStepsMax = 40;
-/** The number of observations that are listed for that last step. It can have thousands. */
+/** The most observations to list for the step that sums up the rest of a run. That step can have thousands. */
 const calmObservationsMax = 20;
 
 /**
  * A recorded run with a violation, as a trace that can be printed and drawn.
  *
- * @param notes - Paragraphs to show below it.
- * @param repeat - The options or the command that repeat it.
+ * @param notes - Paragraphs to show below the trace.
+ * @param repeat - The options or the command that repeat the run.
  */
 export function traceRecordedRun(run: LiveRun, notes: readonly string[], repeat: string): Trace {
   const { model } = run.live;
@@ -189,8 +192,8 @@ function describeErrors({ errors, live }: LiveRun): readonly string[] {
 }
 
 /**
- * Lists the observations that the monitors of the violated property have used. If it reads no monitor, or one whose calls
- * the trace already lists, the list has only those of the last step.
+ * Lists the observations that the monitors of the violated property have used. If the property reads no monitor, or
+ * only a monitor whose calls the trace already shows, lists the observations of the last step.
  */
 function describeObservations(
   { live, snapshots, judge }: LiveRun,
@@ -201,7 +204,7 @@ function describeObservations(
   const { monitors, properties } = live.model;
   const views = snapshots.map((snapshot) => new LiveView(snapshot));
   const read = monitorsRead(pathsRead(properties[violated]!, views));
-  // The last step may stand for the rest of a calm end.
+  // The trace's last step may sum up many steps of the run, so it gets all their observations.
   const all = snapshots.flatMap(({ observations }, at) =>
     observations.map((event) => ({ step: Math.min(at, lastStep), event })),
   );
@@ -232,7 +235,7 @@ function observationText({ from, ...event }: EventData): string {
   return `${String(from)} observes ${shortened(stimulusText(readableData(event)), 1000, '…')}`;
 }
 
-/** How far the drift of all steps has put each clock off. */
+/** A note that says how far each clock has drifted from the true time by the end of the run. */
 function describeDrift({ steps }: LiveRun): readonly string[] {
   const drifts = steps.filter(({ kind }) => kind === 'drift');
   const texts = [...Map.groupBy(drifts, ({ offer }) => offer.process)].flatMap(([process, own]) => {

@@ -16,18 +16,19 @@ import { ProgramInstance } from './program-instance.ts';
  * Cost: about that of the run.
  */
 export async function requireRepeatable(programs: readonly ProgramInstance[]): Promise<void> {
-  // In reverse, a restarted process doesn't find what it has left in a variable before its crash.
+  // Go in reverse order, so that a restarted process doesn't find the values that it left in a shared variable before
+  // its crash.
   for (const { setup, log } of programs.toReversed()) {
     let step = 0;
-    const twin = new ProgramInstance({ ...setup, mayLog: false, countSteps: () => step });
+    const replica = new ProgramInstance({ ...setup, mayLog: false, countSteps: () => step });
     try {
       for (const { number, input, clockMs, output } of log) {
         step = number;
-        const difference = findDifference(output, await twin.step(input, clockMs));
-        if (difference !== undefined) throw twin.differ(`it doesn't repeat: ${difference}`);
+        const difference = findDifference(output, await replica.step(input, clockMs));
+        if (difference !== undefined) throw replica.differ(`it doesn't repeat: ${difference}`);
       }
     } finally {
-      twin.stop();
+      replica.stop();
     }
   }
 }
@@ -46,7 +47,10 @@ function findDifference(first: InstanceOutput, second: InstanceOutput): string |
 
 type Fact = readonly [verb: string, value: unknown];
 
-/** Invalid dates are never equal, and the stack of an error names whoever has asked for the step. */
+/**
+ * Formats a result for comparison as text, without stack traces. Deep equality is too strict: invalid dates are never
+ * equal, and stacks differ between a run and its replay.
+ */
 function factText(fact: Fact | undefined): string {
   const whole = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity };
   return inspect(fact, { ...whole, customInspect: false }).replaceAll(/\\+n {4}at [^\\'"]*/g, '');

@@ -25,7 +25,7 @@ import { startWatchdog } from './watchdog.ts';
 /** Node's timers, even if the test has faked them since. */
 export const realTimers = { ...timers };
 
-/** The same for `Date`. */
+/** The real `Date`, even if the test has faked it since. */
 const RealDate = Date;
 
 let undo: readonly (() => void)[] = [];
@@ -38,7 +38,8 @@ let undo: readonly (() => void)[] = [];
  */
 export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Result> {
   const close = openSandbox();
-  // V8 would soon allocate some objects of runs as old ones. Even as garbage, these keep their whole run from young collections.
+  // Otherwise V8 soon allocates some objects of runs in the old generation. Even as garbage, those objects keep their
+  // whole run from being freed by minor collections.
   setFlagsFromString('--no-allocation-site-pretenuring');
   try {
     return await work();
@@ -126,7 +127,10 @@ function catchErrors(): () => void {
 
 const { nextTick } = process as { readonly nextTick: (...given: never[]) => void };
 
-/** A program makes real timers, which its event loop then takes off the real clock. Fake ones would never fire. */
+/**
+ * Overrides that give programs Node's real timers, even if the test has faked the globals. The program's event loop
+ * then decides when they fire.
+ */
 function timerOverrides(): readonly Override[] {
   const names = (['Timeout', 'Interval', 'Immediate'] as const).flatMap(
     (kind) => [`set${kind}`, `clear${kind}`] as const,
@@ -144,7 +148,10 @@ function timerOverrides(): readonly Override[] {
   ];
 }
 
-/** Thousands of runs would bury the result. A test runner's console also uses timers, which must be real. */
+/**
+ * Overrides that silence a program's console, because thousands of runs would bury the result. When it may print, it
+ * does so outside the sandbox, because a test runner's console needs real timers.
+ */
 function consoleOverrides(): readonly Override[] {
   return ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table'].map((name) => [
     console,

@@ -8,31 +8,34 @@ import { realTimers } from './sandbox.ts';
 export interface SandboxedCode {
   readonly setup: {
     readonly live: Supervisor;
-    /** Whether immediates and the results of real work get steps of their own. If not, the step that causes them runs them. */
+    /**
+     * Whether immediates and the results of real I/O are separate steps. If not, they run within the step that causes
+     * them.
+     */
     readonly isInterleaved: boolean;
   };
   readonly loop: EventLoop;
   readonly work: ProgramWork;
   readonly random: Random;
   readonly datagrams: { open(listener: unknown): unknown };
-  /** They run when it stops. */
+  /** Functions to run when the code is stopped. */
   readonly cleanups: (() => unknown)[];
-  /** Whether its console prints. */
+  /** Whether the code's console output is printed. */
   readonly mayLog: boolean;
   readonly clockMs: number;
   readonly isStopped: boolean;
   /** Why the test can't go on. The code may have caught this error, so it is thrown again after the step. */
   readonly error: FaultlineError | undefined;
-  /** Whether an uncaught error or an error of the test has ended it. */
+  /** Whether the code has ended with an uncaught error or an error in the test's setup. */
   readonly hasFailed: boolean;
   /** Whether an asynchronous start waits for something that no step will bring, such as an `import()`. */
   isLoading(): boolean;
   noteThrown(error: unknown, isRejection?: boolean): void;
-  /** What `Date.now()` gives. */
+  /** The value of `Date.now()` inside the sandbox. */
   readDate(): number;
-  /** The milliseconds since this start. */
+  /** The milliseconds since the code last started. */
   readUptime(): number;
-  /** Makes the error for something real that the code uses. */
+  /** Creates the error for code that uses a real resource, such as a socket. */
   refuse(what: string): FaultlineError;
   /** Makes the error for a step that never ends. */
   stall(why: string): FaultlineError;
@@ -41,22 +44,35 @@ export interface SandboxedCode {
 
 /** What all sandboxed code of one test shares. */
 export class Supervisor {
-  /** The code that hasn't been stopped. A Set's outgrown tables would keep whole runs alive until a full garbage collection. */
+  /**
+   * The sandboxed code that hasn't been stopped. This is an array because a Set's old hash tables would keep whole runs
+   * alive until a full garbage collection.
+   */
   running: readonly SandboxedCode[] = [];
-  /** The functions with which the code has started real work. */
+  /** The names of the Node functions, such as `fs.readFile`, with which the code has started real I/O. */
   readonly workLabels = new Set<string>();
-  /** The kinds of real work during which no other step could happen, each with a line that starts it, or else ''. */
+  /**
+   * The kinds of real work that couldn't be interleaved with other steps. Each maps to a source line that starts such
+   * work, or to ''.
+   */
   readonly atomicWork = new Map<string, string>();
-  /** How many promises the code has made, and the next one at which to look for an `import()`. */
+  /**
+   * How many promises the code has created, and the count at which the next promise's stack is checked for an
+   * `import()`.
+   */
   readonly promises = { count: 0, nextSample: 0 };
   #reject: (error: Error) => void = () => undefined;
 
-  /** Awaits some runs, and stops their code. If the watchdog ends a step, the promise of `work` never settles. */
+  /**
+   * Awaits `work`, and then stops all sandboxed code. Rejects if the watchdog terminates a step, in which case `work`
+   * never settles.
+   */
   async supervise<Result>(work: () => Promise<Result>): Promise<Result> {
     try {
       return await new Promise((resolve, reject) => {
         this.#reject = reject;
-        // In a turn of its own, the work has no caller on its stack that the watchdog would end, too.
+        // Start the work in a new turn of the event loop, so that the watchdog doesn't also terminate the callers on
+        // this stack.
         realTimers.setImmediate(() => void Promise.resolve().then(work).then(resolve, reject));
       });
     } finally {
@@ -64,7 +80,7 @@ export class Supervisor {
     }
   }
 
-  /** Makes {@link supervise} reject, but only after the running code has been ended: that discards all microtasks. */
+  /** Makes {@link supervise} reject. It uses a timer, because terminating the running code discards all microtasks. */
   abandon(error: Error, onEnded: () => void): void {
     realTimers.setTimeout(() => {
       onEnded();

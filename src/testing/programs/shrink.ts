@@ -9,14 +9,20 @@ import { thrownText } from './repeat.ts';
 
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 200_000;
-/** A step takes about as long as this much work of a `linearizable` monitor. */
+/**
+ * Converts the work of a `linearizable` monitor to steps, for the shrinking budget: one step takes about as long as
+ * this much work.
+ */
 const workPerStep = 50;
-/** For a run that stays longer than this, new runs are tried. */
+/** If a shrunk run is still longer than this, fresh random runs are tried in search of a shorter failure. */
 const longRunSteps = 50;
-/** How many timeouts, stimuli and faults apart two steps may be that are removed together. */
+/**
+ * Shrinking also removes steps in pairs. This is the largest distance within a pair, counted in timeouts, stimuli and
+ * faults.
+ */
 const pairDistanceMax = 8;
 
-/** The steps that lead to the violation of a run. Those of its calm end count only for a safety property. */
+/** The steps that lead to a run's violation. For a liveness property, the final fault-free phase is left out. */
 export function listCauses({ steps, calm, judge, live }: LiveRun): readonly LiveStep[] {
   const isLiveness = hasTrait(live.model.properties[judge.violated!], 'hasLasso');
   return isLiveness ? steps.slice(0, calm!.stepCount) : steps;
@@ -32,8 +38,9 @@ export function failsAlike(one: LiveRun, other: LiveRun): boolean {
 /**
  * Finds a short run with the same violation.
  *
- * Removing steps soon gets stuck: each election of a detour is needed, because the later messages carry its term. So
- * random runs also branch off from the best run, and the first shorter failure among them is shrunk in turn.
+ * Removing steps soon gets stuck: in Raft, for example, even a pointless election can't be removed, because later
+ * messages carry its term. So random runs also branch off from the best run, and the first shorter failure among them
+ * is shrunk in turn.
  *
  * @param mayGoOn - Asked before each attempt.
  */

@@ -1,15 +1,21 @@
-/** The numbers that the main thread shares with the watchdog's thread, by index. */
+/** The indices of the fields in the array that the main thread shares with the watchdog thread. */
 export const watchdogFields = {
   /** Changes whenever a step begins or ends. */
   heartbeats: 0,
-  /** 1 once the thread may end. */
+  /** Set to 1 to tell the watchdog thread to exit. */
   isOver: 1,
   /** The number of steps that have begun and not ended. */
   openSteps: 2,
 } as const;
 
-/** How long a step may compute. Twice this time fits into the default timeout of a test. */
+/**
+ * How long a step may compute before the watchdog terminates it. Twice this time fits into the default timeout of a
+ * test.
+ */
 export const stepMaxMs = 2000;
 
-/** The global function that the thread calls in the paused main thread. It returns whether to end the running code. */
+/**
+ * The name of the global function that the watchdog calls in the paused main thread. The function returns whether to
+ * terminate the running code.
+ */
 export const stallHandler = 'faultline$$stalled';

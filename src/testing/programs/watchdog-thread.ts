@@ -5,7 +5,10 @@ import { stallHandler, stepMaxMs, watchdogFields } from './watchdog-state.ts';
 
 const state = workerData as Int32Array;
 const pollMs = 50;
-/** A busy machine stretches only the real time, and other threads only the processor time. A stall needs both. */
+/**
+ * Reads the wall-clock time and the CPU time. A step counts as stalled only if both exceed the limit: a busy machine
+ * inflates the first, and other threads inflate the second.
+ */
 const readTimes = () => [performance.now(), process.cpuUsage().user / 1000];
 let last = { heartbeats: 0, times: readTimes() };
 let isInspecting = false;

@@ -8,10 +8,10 @@ import { leaveProgram, runAs, runningProgram } from './globals.ts';
 import { stallHandler, stepMaxMs, watchdogFields } from './watchdog-state.ts';
 
 let state: Int32Array = new Int32Array(3);
-/** The program whose step was given up, until the event loop has turned. */
+/** The program whose step the watchdog has terminated. Cleared in the next turn of the event loop. */
 let abandoned: ReturnType<typeof runningProgram>;
 
-/** Whether a debugger may be attached. It can stop a step for any time. */
+/** Whether a debugger may be attached, which can pause a step indefinitely. */
 export function isDebugged(): boolean {
   return url() !== undefined;
 }
@@ -41,11 +41,14 @@ export function startWatchdog(): () => void {
   };
 }
 
-/** Prepares the end of the running code. That will run no `finally` block, neither ours nor Node's. */
+/**
+ * Prepares to terminate a stalled step, and returns whether to go ahead. Termination skips all `finally` blocks,
+ * including Node's, so this cleans up in their place.
+ */
 function abandonStep(heartbeats: number): boolean {
   const program = abandoned ?? runningProgram();
   if (program === undefined || heartbeats !== state[watchdogFields.heartbeats]) return false;
-  // Inside an async hook, Node's own counters would stay wrong. The thread tries again.
+  // Terminating inside an async hook would corrupt Node's own counters. The watchdog tries again later.
   if (callers().some(({ file }) => callsHooks(file))) return false;
   if (abandoned === undefined) {
     abandoned = program;
