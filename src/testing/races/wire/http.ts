@@ -1,8 +1,8 @@
-// Source: RFC 9112, "HTTP/1.1", section 6.3.
+// Splits HTTP traffic into requests and responses. Source: RFC 9112, "HTTP/1.1", section 6.3.
 import { brief, type OutgoingRequest, type ServerLink, type Session } from './wire-protocol.ts';
 import type { WireProtocol, WireRequest } from './wire-protocol.ts';
 
-/** HTTP/1.0 and 1.1. */
+/** The wire protocol for HTTP/1.0 and HTTP/1.1. */
 export const httpProtocol: WireProtocol = {
   name: 'HTTP',
   matches: (bytes) => /^[A-Z]+ \S+ HTTP\/1\.[01]\r\n/.test(bytes.toString('latin1', 0, 16_384)),
@@ -10,10 +10,10 @@ export const httpProtocol: WireProtocol = {
   open: (link) => new HttpSession(link),
 };
 
-/** The rest of a response whose head the client has got. */
+/** The body of a streamed response, after the client has received the response's head. */
 interface Stream {
   readonly head: string;
-  /** Infinity if the chunks or the end of the connection tell. */
+  /** The number of body bytes still to come. Infinity if the body is chunked, or ends with the connection. */
   leftLength: number;
 }
 
@@ -21,9 +21,11 @@ class HttpSession implements Session {
   readonly #link: ServerLink;
   #isHead = false;
   #stream: Stream | undefined;
-  /** Whether the next response ends with its head. */
+  /**
+   * Whether the next response is treated as a stream: its head is the reply, and its body follows in separate steps.
+   */
   #startsStream = false;
-  /** Names the message that was measured last, if it is part of a stream. */
+  /** If the message that `messageLength` last measured is a part of a stream, the label for that part. */
   #partLabel: string | undefined;
   /** The head of a request whose body waits for "100 Continue". */
   #expecting: Buffer | undefined;

@@ -2,20 +2,23 @@ import { currentHost } from '../task.ts';
 import { idleTransaction, readsServerClock } from './wire-notes.ts';
 import type { ServerLink, Session } from './wire-protocol.ts';
 
-/** A server's timeouts for idle sessions. They can't follow the tasks' clock, so the search says when one would have expired. */
+/**
+ * A server's timeouts for idle sessions. They can't follow the tasks' clock, so the search only adds a note if one
+ * would have expired.
+ */
 export class IdleTimeout {
-  /** In a transaction. 0 or Infinity if there is none. */
+  /** The timeout for a session that is idle inside a transaction. 0 or Infinity if there is none. */
   ms = 0;
-  /** The same for any idle session. */
+  /** The timeout for any idle session. 0 or Infinity if there is none. */
   sessionMs = 0;
   #lastReply = { schedule: currentHost(), passedMs: 0 };
 
-  /** The session is idle from now on. */
+  /** Records that the session is idle from now on. */
   start({ passedMs }: ServerLink): void {
     this.#lastReply = { schedule: currentHost(), passedMs: passedMs() };
   }
 
-  /** The session's next request has come. */
+  /** Adds a note if the session has been idle for longer than a timeout. Call this when its next request arrives. */
   check({ passedMs, note }: ServerLink, { isInTransaction }: Session, label: string): void {
     // Each schedule starts its clock at 0.
     const sinceMs = this.#lastReply.schedule === currentHost() ? this.#lastReply.passedMs : 0;

@@ -4,7 +4,10 @@
 const dataCommands =
   /^(?:find|findAndModify|insert|update|delete|count|distinct|aggregate|getMore|create|createIndexes|drop\w*|list\w+|\w+Transaction)$/i;
 
-/** Variables and operators that give the time, run JavaScript, or report on the server; and the empty timestamp, which it fills in. */
+/**
+ * Matches commands that read the server's clock: variables and operators that give the time, run JavaScript or report
+ * on the server, and the empty BSON timestamp, which the server fills in.
+ */
 const clockReads =
   // eslint-disable-next-line no-control-regex -- BSON is binary.
   /\$\$(?:NOW|CLUSTER_TIME)|\$(?:currentDate|where|function|accumulator|currentOp|\w+Stats|list\w*Sessions)\0|\x11\w+\0{9}/;

@@ -18,7 +18,7 @@ export const mongodbProtocol: WireProtocol = {
     bytes.length >= 21 &&
     bytes.readInt32LE(8) === 0 &&
     Object.values(opcodes).includes(bytes.readInt32LE(12)),
-  // The driver's monitor asks a question that the server answers again and again.
+  // The driver's monitoring connection sends one `hello`, which the server answers repeatedly.
   isUpkeep: (bytes) =>
     mongodbProtocol.matches(bytes) &&
     bytes.length < 1000 &&
@@ -34,9 +34,9 @@ export const mongodbProtocol: WireProtocol = {
 type Document = Readonly<Record<string, unknown>>;
 
 const upkeep = /^(?:hello|ismaster|ping|sasl\w+|authenticate|buildinfo|endsessions|killcursors)$/i;
-/** Commands that use only the collection that they name. Any other one may conflict with everything. */
+/** Commands that use only the collection that they name. Any other command may conflict with everything. */
 const usesOneCollection = /^(?:find|findAndModify|insert|update|delete|count|distinct)$/;
-/** The fields of a command that say what it does. */
+/** The fields of a command that its label in a diagram shows. */
 const shownFields = ['filter', 'query', 'update', 'updates', 'deletes', 'documents', 'pipeline'];
 
 class MongodbSession implements Session {
@@ -49,7 +49,10 @@ class MongodbSession implements Session {
     this.#link = link;
   }
 
-  /** The sessions that have an open transaction, with the time that the tasks had skipped at its start. */
+  /**
+   * The sessions that have an open transaction, each with the time that the tasks had skipped when the transaction
+   * began.
+   */
   get #transactions(): Map<string, number> {
     return this.#link.shared(() => new Map<string, number>());
   }
@@ -117,7 +120,8 @@ class MongodbSession implements Session {
   }
 
   async exchange({ wire, bytes }: OutgoingRequest): Promise<readonly Buffer[]> {
-    // The reply has the server's time. A driver's own greetings have no session.
+    // The reply to `hello` contains the server's time. Only the application's `hello` has a session id, not the
+    // driver's own.
     const isOwnHello = /^(?:hello|ismaster)$/i.test(wire.label) && bytes.includes('lsid\0');
     const advice =
       (wire.kind === 'step' || isOwnHello) &&
@@ -155,7 +159,7 @@ class MongodbSession implements Session {
 
   timeoutOf({ waitsFor }: WireRequest, bytes: Buffer): ServerTimeout | undefined {
     const { maxTimeMS: ms } = bodyOf(bytes);
-    // A driver asks again by itself when a cursor has waited in vain.
+    // A cursor's wait for data needs no timeout here, because the driver polls again when it expires.
     const isLimited = waitsFor === 'lock' && typeof ms === 'number' && ms > 0;
     return isLimited ? { ms, isInterruptible: false } : undefined;
   }
@@ -177,7 +181,8 @@ class MongodbSession implements Session {
   }
 
   async areBlocked(ports: readonly number[]): Promise<boolean | undefined> {
-    // A write keeps its count of conflicts while it tries again after the transaction has ended.
+    // Without an open transaction, no write is blocked. Don't ask the server: a retried write keeps its
+    // `writeConflicts` count after the transaction has ended.
     if (this.#transactions.size === 0) return false;
     const question = encoded({ currentOp: 1, $ownOps: 1, $db: 'admin' }, 0);
     const [reply] = await this.#link.ask(question, () => true);
@@ -225,7 +230,7 @@ function bodyOf(sent: Buffer): Document {
   return body;
 }
 
-/** Reads BSON as far as a label needs it: it stops at a type that is rare. */
+/** Parses enough of a BSON document for a label. It stops at the first field of an unsupported type. */
 function documentAt(bytes: Buffer, start: number): Document {
   const document: Record<string, unknown> = {};
   for (let at = start + 4; bytes[at] !== 0;) {
@@ -238,7 +243,7 @@ function documentAt(bytes: Buffer, start: number): Document {
   return document;
 }
 
-/** A value and its size. */
+/** Parses one BSON value, and returns it with its size in bytes. Undefined for an unsupported type. */
 function fieldAt(bytes: Buffer, type: number, at: number): readonly [unknown, number] | undefined {
   const size = () => bytes.readInt32LE(at);
   switch (type) {

@@ -1,11 +1,12 @@
-// A session's `timestamp` is what now() returns, also in defaults, triggers and views. This file sets it, and names the
-// requests that depend on the clock in another way. Source: MySQL's manual, "Date and Time Functions".
+// Makes MySQL and MariaDB follow the tasks' clock. A session's variable `timestamp` is what now() returns, also in
+// defaults, triggers and views. This file sets that variable, and reports the requests that depend on the clock in
+// another way. Source: MySQL's manual, "Date and Time Functions".
 import type { AskRows } from './mysql-packets.ts';
 import { codeAt, reachDefinitions, sqlWords } from './sql-schema.ts';
 import type { SqlDefinition, SqlWord } from './sql-schema.ts';
 import { controlsTransaction, type SqlStatement } from './sql.ts';
 
-/** The code in a server, and the tables that its enabled events use. */
+/** A server's routines, views and triggers, and the tables that its enabled scheduled events use. */
 export interface MysqlSchema {
   readonly definitions: readonly SqlDefinition[];
   readonly eventTables: readonly string[];
@@ -27,7 +28,10 @@ const definitionQueries = [
 const eventsQuery = `select event_definition from information_schema.events where status = 'ENABLED' and @@event_scheduler = 'ON' ${all}`;
 const tablesQuery = `select lower(table_name) from information_schema.tables where table_schema ${ofUser} ${all}`;
 
-/** Asks for the schema. This would take the snapshot of an open transaction. Undefined if the server refuses. */
+/**
+ * Reads the schema. Undefined if the server refuses. Don't call it inside a transaction, where it would take that
+ * transaction's snapshot.
+ */
 export async function readMysqlSchema(ask: AskRows): Promise<MysqlSchema | undefined> {
   const definitions: SqlDefinition[] = [];
   for (const query of definitionQueries) {
@@ -38,7 +42,7 @@ export async function readMysqlSchema(ask: AskRows): Promise<MysqlSchema | undef
       definitions.push({ name: name.toLowerCase(), verbs: verbs.toLowerCase(), words });
     }
   }
-  // MariaDB refuses this if its events are disabled.
+  // MariaDB refuses this query if its event scheduler is disabled.
   const events = (await ask(eventsQuery)) ?? [];
   const used = reachDefinitions(sqlWords(events.join('\n;'), 'mysql'), definitions);
   const mayUseAll = used.names.has('execute') || used.definitions.some(({ words }) => !words);
@@ -48,8 +52,8 @@ export async function readMysqlSchema(ask: AskRows): Promise<MysqlSchema | undef
 }
 
 /**
- * The texts of prepared statements, by connection and then by number or name. MariaDB doesn't tell them, and a pool keeps
- * its statements from one search to the next.
+ * The texts of prepared statements, by connection and then by number or name. They are kept here because MariaDB
+ * doesn't report them, and a pool keeps its statements from one search to the next.
  */
 const preparedTexts = new Map<string, Map<string, string | undefined>>();
 const connectionsMax = 1000;
@@ -84,7 +88,7 @@ export class MysqlClock {
     this.#prepared.set(name.toLowerCase(), text);
   }
 
-  /** Follows PREPARE and SET TIMESTAMP. */
+  /** Tracks the statements PREPARE and SET TIMESTAMP. */
   noteStatement({ text = '', parts }: SqlStatement): void {
     for (const part of parts) {
       const value = /^set (?:.*, ?)?(?:session |@@(?:session\.)?)?timestamp ?:?= ?([^ ,]+)/i.exec(
@@ -110,7 +114,10 @@ export class MysqlClock {
     this.#isShifted = false;
   }
 
-  /** Says why a statement may depend on the server's clock although the session's is set. */
+  /**
+   * Explains why a statement may depend on the server's real clock although the session's `timestamp` is set. Undefined
+   * if it doesn't.
+   */
   findDependence(text: string, schema: MysqlSchema | undefined): string | undefined {
     const own = sqlWords(text, 'mysql');
     const executed = own.flatMap(({ text: name }, at) => {

@@ -1,9 +1,12 @@
-// Asks MariaDB and MySQL which connections wait for a lock, and tells for how long they will.
+// Asks MariaDB and MySQL which connections are waiting for a lock, and works out when their waits time out.
 import type { AskRows } from './mysql-packets.ts';
 import { hasDeadlock, type SqlStatement } from './sql.ts';
 import type { ServerTimeout } from './wire-protocol.ts';
 
-/** The connections that wait for a row, by InnoDB's report. Undefined if the server won't say. */
+/**
+ * The ids of the connections that wait for a row lock, according to InnoDB's status report. Undefined if the server
+ * refuses.
+ */
 export async function findReportedWaiters(ask: AskRows): Promise<readonly number[] | undefined> {
   // The tables of information_schema are cached, so they may show a wait that has ended.
   const report = (await ask('show engine innodb status'))?.[0]?.[2];
@@ -14,7 +17,10 @@ export async function findReportedWaiters(ask: AskRows): Promise<readonly number
     .map((text) => Number(/ thread id (\d+)/.exec(text)?.[1]));
 }
 
-/** The same from MySQL's performance schema. InnoDB's report there lacks transactions that have only read. */
+/**
+ * The ids of the connections that wait for a row lock, according to MySQL's performance schema. In MySQL, InnoDB's
+ * status report omits transactions that have only read.
+ */
 export async function findDataLockWaiters(ask: AskRows): Promise<readonly number[] | undefined> {
   const rows = await ask(
     `select processlist_id, requesting_engine_transaction_id, if(@@innodb_deadlock_detect, blocking_engine_transaction_id, 0)
@@ -24,7 +30,7 @@ export async function findDataLockWaiters(ask: AskRows): Promise<readonly number
   for (const [, waiter = '', holder = ''] of rows ?? []) {
     blockers.set(waiter, [...(blockers.get(waiter) ?? []), holder]);
   }
-  // MySQL ends a deadlock in the background, a moment later.
+  // In a deadlock, report no waiters: MySQL is about to resolve it in the background.
   return hasDeadlock(blockers) ? [] : rows?.map(([id]) => Number(id));
 }
 
@@ -78,7 +84,8 @@ export function findLockTimeout(
     return { ms: NaN, isInterruptible: false };
   }
   const seconds = /\bwait (\d+)/i.exec(code)?.[1];
-  // A procedure could catch a timeout, but not an interruption.
+  // Don't interrupt a procedure or a statement with unknown text: it could catch a real timeout, but not an
+  // interruption.
   return {
     ms: seconds === undefined ? usualMs : 1000 * Number(seconds),
     isInterruptible: !isHidden,

@@ -1,4 +1,4 @@
-// Source: MariaDB's documentation, "Client/Server Protocol".
+// Reads and writes the packets of MySQL's protocol. Source: MariaDB's documentation, "Client/Server Protocol".
 import { changedText, rowsText } from './sql.ts';
 
 /** The bits of a server's status. */
@@ -13,7 +13,7 @@ const progressCode = 0xffff;
 /** Runs a statement of the scheduler, and resolves to its rows. Undefined if it fails. */
 export type AskRows = (text: string) => Promise<readonly (readonly string[])[] | undefined>;
 
-/** Follows the packets of the reply to a statement. */
+/** Parses the reply to a statement, one packet at a time. */
 export class ResultReader {
   readonly rows: (readonly string[])[] = [];
   text = '';
@@ -38,7 +38,7 @@ export class ResultReader {
     return reader;
   }
 
-  /** Returns whether this is the last packet. */
+  /** Reads one packet of the reply, and returns whether it is the last. */
   read(packet: Buffer): boolean {
     if (packet[4] === headers.error) {
       if (packet.readUInt16LE(5) === progressCode) return false;
@@ -149,7 +149,7 @@ export class PacketFields {
 function okOf(packet: Buffer): { changed: number; status: number; statusAt: number } {
   const fields = new PacketFields(packet, 5);
   const changed = fields.integer();
-  // The last inserted id.
+  // Skip the last inserted id.
   fields.integer();
   return { changed, status: packet.readUInt16LE(fields.at), statusAt: fields.at };
 }
@@ -164,7 +164,6 @@ export function asCommitted(packet: Buffer): Buffer {
   return copy;
 }
 
-/** Whether a packet is an error. */
 export function isErrorPacket(packet: Buffer | undefined): boolean {
   return packet?.[4] === headers.error;
 }
@@ -174,7 +173,10 @@ export function hasBit(packet: Buffer, start: number, bit: number): boolean {
   return (((packet[start + (bit >> 3)] ?? 0) >> (bit & 7)) & 1) === 1;
 }
 
-/** The length of the first message, which is several packets from 16 MB on. 0 if it is incomplete. */
+/**
+ * The length of the first message in the bytes, or 0 if it is incomplete. A message of 16 MB or more spans several
+ * packets.
+ */
 export function mysqlMessageLength(bytes: Buffer): number {
   for (let at = 0; at + 4 <= bytes.length;) {
     const size = bytes.readUIntLE(at, 3);
@@ -192,7 +194,6 @@ export function mysqlPacket(sequence: number, body: string): Buffer {
   return packet;
 }
 
-/** Encodes an error. */
 export function errorPacket(sequence: number, code: number, text: string): Buffer {
   return mysqlPacket(sequence, `\u00ff${String.fromCharCode(code & 0xff, code >> 8)}#HY000${text}`);
 }

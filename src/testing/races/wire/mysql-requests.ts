@@ -1,7 +1,7 @@
-// Reads what a client sends. Source: MySQL's source documentation, "Client/Server Protocol".
+// Parses the requests of a MySQL client. Source: MySQL's source documentation, "Client/Server Protocol".
 import { hasBit, mysqlMessageLength, PacketFields } from './mysql-packets.ts';
 
-/** The first byte of each request. */
+/** The command codes, which are the first byte of a request's payload. */
 export const mysqlCommands = {
   quit: 0x01,
   useDatabase: 0x02,
@@ -20,7 +20,10 @@ export const mysqlCommands = {
   executeBulk: 0xfa,
 };
 
-/** Limits that keep a Parse of PostgreSQL, which looks like a packet of 84 bytes, from being taken for these commands. */
+/**
+ * The longest valid packet for some commands. Without these limits, a Parse message of PostgreSQL, which looks like a
+ * MySQL packet of 84 bytes, could be mistaken for one of them.
+ */
 const commandLengthsMax = {
   [mysqlCommands.ping]: 5,
   [mysqlCommands.resetConnection]: 5,
@@ -38,7 +41,10 @@ export function isLogin(bytes: Buffer): boolean {
   return hasFiller && (bytes[3] === 1 || bytes[3] === 2) && isWhole;
 }
 
-/** Whether the bytes are whole commands, and nothing else. A driver may write a very long one in pieces. */
+/**
+ * Whether the bytes consist only of complete MySQL commands, or start a very long command that a driver writes in
+ * pieces.
+ */
 export function isCommands(bytes: Buffer): boolean {
   if (bytes.length >= 4 && bytes.readUInt32LE() === 0xff_ffff) return true;
   for (let rest = bytes; rest.length > 0; rest = rest.subarray(mysqlMessageLength(rest))) {
@@ -72,7 +78,7 @@ export function isCompressed(bytes: Buffer): boolean {
     : /^(?:78|28b52ffd)/.test(payload.toString('hex', 0, 4));
 }
 
-/** The text of a query, which follows its attributes if the connection has agreed on those. */
+/** The SQL text of a query packet. It comes after the query attributes, if the connection has negotiated them. */
 export function queryText(packet: Buffer, hasAttributes: boolean): string {
   const fields = new PacketFields(packet, 5);
   if (hasAttributes) {
@@ -84,7 +90,10 @@ export function queryText(packet: Buffer, hasAttributes: boolean): string {
   return packet.toString('utf8', fields.at);
 }
 
-/** The values with which a prepared statement is executed, if their types come with them. Attributes follow the values. */
+/**
+ * The parameter values in a request that executes a prepared statement, without the query attributes that follow them.
+ * Empty if the request doesn't include the values' types.
+ */
 export function executedValues(
   packet: Buffer,
   count: number,

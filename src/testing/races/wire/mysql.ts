@@ -1,4 +1,4 @@
-// Source: MariaDB's documentation, "Client/Server Protocol".
+// Makes the requests of MySQL and MariaDB schedulable. Source: MariaDB's documentation, "Client/Server Protocol".
 import { killedMessage } from '../task.ts';
 import { asCommitted, errorPacket, isErrorPacket, type AskRows } from './mysql-packets.ts';
 import { mysqlMessageLength, mysqlPacket, ResultReader, serverFlags } from './mysql-packets.ts';
@@ -25,7 +25,7 @@ const upkeepCommands = {
   unanswered: [mysqlCommands.quit, mysqlCommands.sendLongData, mysqlCommands.closeStatement],
 };
 const errorCodes = { unknown: 1105, lockTimeout: 1205, interrupted: 1317 };
-/** MariaDB's name for the statement that was prepared last. */
+/** The statement id by which MariaDB refers to the most recently prepared statement. */
 const lastStatementId = 0xffff_ffff;
 
 /** The protocol of MariaDB and MySQL. A compressed connection is recognized, and refused. */
@@ -34,16 +34,19 @@ export const mysqlProtocol: WireProtocol = {
   matches: (bytes) => isLogin(bytes) || isCommands(bytes) || isCompressed(bytes),
   matchesHandshake: isLogin,
   matchesAnswer: (bytes) => bytes[3] === 1 && mysqlMessageLength(bytes) > 4,
-  // The request for TLS is a login without a name.
+  // A request to start TLS looks like a login packet without a user name.
   isUpkeep: (bytes) => bytes.length === 36 && isLogin(bytes),
   open: (link) => new MysqlSession(link),
 };
 
-/** What the sessions of one server know together. */
+/** The state that all sessions with one MySQL server share. */
 interface ServerState {
-  /** Whether the test asks about its last statement, so that none of the scheduler's may follow one. */
+  /**
+   * Whether the test reads diagnostics of its previous statement, such as ROW_COUNT(). The scheduler must then not send
+   * statements of its own.
+   */
   readsDiagnostics: boolean;
-  /** The connections that waited for a row when the server was last asked. */
+  /** The ids of the connections that were waiting for a row lock when the server was last asked. */
   rowWaiters: readonly number[];
   /** The last statement of each connection, by its id. */
   readonly running: Map<number, SqlStatement | undefined>;
@@ -52,10 +55,10 @@ interface ServerState {
 
 const readsDiagnostics =
   /\b(?:row_count|found_rows) ?\(|^show (?:count\(\*\) )?(?:warnings|errors)|^get .*diagnostics|@@(?:session\.)?(?:warning|error)_count/i;
-/** These commit before and after themselves, and hold their locks in between. */
+/** Matches statements that commit implicitly before and after they run, so that their commit can't be delayed. */
 const commitsImplicitly =
   /^(?:create|alter|drop|rename|truncate|grant|revoke|flush|analyze|optimize|repair|check|kill|explain)\b/i;
-/** Variables that change by themselves. */
+/** Matches session variables that change by themselves, and so aren't restored after a kill. */
 const volatileVariables =
   /^(?:timestamp|identity|(?:last_)?insert_id|rand_seed.|pseudo_\w+|\w*gtid\w*|in_transaction|\w+_count)$/;
 
@@ -68,20 +71,29 @@ class MysqlSession implements Session {
   #isIntroduced = false;
   /** Whether an EOF packet follows the definitions of columns. */
   #hasEof = true;
-  /** MySQL 8 expects the number of attributes before a query, if the driver has agreed to that. */
+  /**
+   * The bytes to put before a query's text. MySQL 8 expects the number of query attributes there, if the driver has
+   * negotiated them.
+   */
   #queryPrefix = '';
   readonly #statements = new Map<number, { text: string; parameterCount: number }>();
   /** The result that was read last. */
   #result = new ResultReader(false);
   readonly #results = new WeakMap<Buffer, ResultReader>();
-  /** Whether the driver's next packets are a file, and whether the server still waits for that. */
+  /**
+   * The state of a LOAD DATA LOCAL: whether the driver's next packets are the file, and whether the server is still
+   * waiting for the file.
+   */
   readonly #file = { isNext: false, isAwaited: false };
   readonly #askRows: AskRows = async (text) =>
     hasFailed(await this.#ask(text)) ? undefined : this.#result.rows;
   readonly #clock = new MysqlClock(this.#askRows);
   /** The server's flags after the last statement. */
   #status = 0;
-  /** SET TRANSACTION applies to the next transaction only, so a question that reads a table would use it up. */
+  /**
+   * The pending SET TRANSACTION statements. They apply only to the next transaction, so they are sent again after a
+   * query of the scheduler has used them up.
+   */
   #nextTransaction: readonly string[] = [];
   #isCompressed = false;
   #isMariadb = false;
@@ -116,9 +128,12 @@ class MysqlSession implements Session {
     return this.#file.isNext ? this.#nextFile(bytes) : this.#nextCommand(bytes);
   }
 
-  /** The bytes pass unread, so that the driver can still close its connection. */
+  /**
+   * Fails the test because the connection is compressed. The bytes still pass through unparsed, so that the driver can
+   * close its connection.
+   */
   #refuseCompressed({ length }: Buffer): WireRequest | undefined {
-    // mysql2 writes the header of a frame by itself.
+    // Wait for more: mysql2 writes the 7-byte header of a compressed frame separately.
     if (length === 7) return undefined;
     this.#link.refuse(
       "A connection to MySQL uses compression, so the search can't read its statements.",
@@ -198,7 +213,7 @@ class MysqlSession implements Session {
     return isAtomic ? { ...statement, mayCommitLate: false } : statement;
   }
 
-  /** A file ends with an empty packet. */
+  /** Parses the file of a LOAD DATA LOCAL, which ends with an empty packet. Undefined if it is incomplete. */
   #nextFile(bytes: Buffer): WireRequest | undefined {
     for (let length = 0; length + 4 <= bytes.length;) {
       const size = bytes.readUIntLE(length, 3);
@@ -281,7 +296,10 @@ class MysqlSession implements Session {
     }
   }
 
-  /** Reads the schema ahead of need: the clock may jump in a transaction, where the question would take the snapshot. */
+  /**
+   * Reads the schema before it is needed. The clock may jump inside a transaction, where this query would take the
+   * transaction's snapshot too early.
+   */
   async #readSchema(): Promise<void> {
     if (this.#server.schema !== undefined || !this.isLendable || this.#hasBegun) return;
     this.#server.schema = await this.#readTables(readMysqlSchema);
@@ -291,7 +309,10 @@ class MysqlSession implements Session {
     return (this.#status & serverFlags.inTransaction) !== 0;
   }
 
-  /** Asks questions that read tables. Without autocommit, they may begin a transaction. */
+  /**
+   * Runs queries of the scheduler that read tables. Without autocommit they may begin a transaction, which is then
+   * rolled back.
+   */
   async #readTables<Value>(read: (ask: AskRows) => Promise<Value>): Promise<Value> {
     const hadBegun = this.#hasBegun;
     const value = await read(this.#askRows);
@@ -312,7 +333,10 @@ class MysqlSession implements Session {
     if (advice !== undefined) this.#link.note(readsServerClock(wire.label, advice));
   }
 
-  /** Turns autocommit off for one statement. A BEGIN would release the locks of LOCK TABLES. */
+  /**
+   * Runs a statement with autocommit off, so that its commit can be delayed. A BEGIN wouldn't do, because it releases
+   * the locks of LOCK TABLES.
+   */
   async #sendUncommitted(wire: WireRequest, bytes: Buffer): Promise<readonly Buffer[]> {
     const { text, parts = [] } = wire.sql ?? {};
     const obstacle = await this.#obstacleToLateCommit(parts);
@@ -341,7 +365,7 @@ class MysqlSession implements Session {
     return this.#result.rows.map(([, count]) => count);
   }
 
-  /** Why a late commit would change what a request does. Each statement of a request or a procedure commits by itself. */
+  /** Why a request's commit can't be delayed without changing what the request does. Undefined if it can be delayed. */
   async #obstacleToLateCommit(parts: readonly string[]): Promise<string | undefined> {
     const [first = ''] = parts;
     if (!this.isLendable)
@@ -419,7 +443,8 @@ class MysqlSession implements Session {
       this.#queryPrefix = '\0\u0001';
       reply = await this.#ask(question);
     }
-    // The count of columns, three columns, an EOF or none, the row, and the end.
+    // The reply has 7 packets with an EOF after the columns: the column count, three columns, the EOF, the row and the
+    // end.
     this.#hasEof = reply.length === 7;
     const [identity = '', version = '', hasPerformanceSchema] = this.#result.rows[0] ?? [];
     this.#isMariadb = version.includes('MariaDB');
@@ -434,10 +459,10 @@ class MysqlSession implements Session {
   async #readTimeouts(): Promise<void> {
     await this.#ask('select @@innodb_lock_wait_timeout, @@lock_wait_timeout, @@wait_timeout');
     const [row, table, idle] = this.#result.rows[0] ?? [];
-    // A test that sleeps for a day isn't about the default of 8 hours.
+    // Ignore the default timeout of 8 hours: a test that simulates a day-long sleep isn't about idle connections.
     this.#idleTimeout.sessionMs = Number(idle) < 28_800 ? 1000 * Number(idle) : 0;
     this.#timeoutsMs = { row: 1000 * Number(row), table: 1000 * Number(table) };
-    // Only MariaDB has these.
+    // Only MariaDB has timeouts for idle transactions.
     await this.#ask("show session variables like 'idle%transaction_timeout'");
     const seconds = this.#result.rows.map(([, value]) => Number(value) || Infinity);
     this.#idleTimeout.ms = 1000 * Math.min(...seconds);
@@ -466,7 +491,7 @@ class MysqlSession implements Session {
     return !hasFailed(await this.#ask(`kill query ${id}`));
   }
 
-  /** What the driver would have got if the statement had timed out instead of being interrupted. */
+  /** Converts the reply to an interrupted statement into the reply that a real lock timeout would have given. */
   async #asTimeout(reply: readonly Buffer[], { sql }: WireRequest): Promise<readonly Buffer[]> {
     const last = reply.at(-1);
     const isInterrupted = isErrorPacket(last) && last?.readUInt16LE(5) === errorCodes.interrupted;
@@ -482,7 +507,7 @@ class MysqlSession implements Session {
   }
 
   refusal(request: Buffer): Buffer {
-    // The packets of a file continue the numbers of their statement.
+    // The packets of a file continue the sequence numbers of their statement, and so must the error.
     const sequence = request[3] === 0 ? 0 : (request.at(-1) ?? 0);
     this.#file.isNext = false;
     return errorPacket((sequence + 1) & 0xff, errorCodes.unknown, killedMessage);
@@ -513,7 +538,10 @@ class MysqlSession implements Session {
   }
 }
 
-/** "Fast authentication succeeded" comes before the OK. */
+/**
+ * Whether a packet ends the server's reply during login. "Fast authentication succeeded" doesn't, because an OK follows
+ * it.
+ */
 function endsLogin(packet: Buffer): boolean {
   return !(packet[4] === 1 && packet[5] === 3);
 }

@@ -1,5 +1,5 @@
-// PostgreSQL's clock can't be set. Once the tasks' clock has jumped, a statement is rewritten to follow it, or is known to be
-// independent of it, or is named in a note.
+// PostgreSQL's clock can't be set. So once the tasks' clock has jumped ahead, each statement is either rewritten to use
+// the tasks' time, known not to read the clock, or reported in a note.
 import { isAgeFromToday, isClockCall, isRelativeTime } from './postgres-now.ts';
 import { locateWords, shiftClockCalls, type ClockOffsets } from './postgres-now.ts';
 import { parseSchema, schemaQuery } from './postgres-schema.ts';
@@ -10,25 +10,37 @@ import { controlsTransaction, type SqlStatement } from './sql.ts';
 /** Resolves to the first value of a query's result. */
 type AskValue = (query: string) => Promise<string | undefined>;
 
-/** These evaluate nothing. A question before them could take the transaction's snapshot too early. */
+/**
+ * Matches statements that evaluate no expression. The scheduler sends no query before them, because it could take the
+ * transaction's snapshot too early.
+ */
 const evaluatesNothing =
   /^(?:$|(?:lock|set|reset|show|listen|unlisten|notify|drop|discard|close)\b)/i;
 const temporalWords =
   /^(?:date(?:_trunc|_part|_bin)?|time(?:stamp)?(?:tz)?|timezone|interval|age|overlaps|to_(?:date|timestamp)|make_\w+|jsonb?_populate_\w+|execute)$/;
 const passTime = 'Pass the time as a parameter: new Date().';
 
-/** What the sessions of one server know about the uses of its clock. */
+/**
+ * Tracks where a PostgreSQL server reads its own clock, and rewrites statements to use the tasks' clock. All sessions
+ * with the server share one instance.
+ */
 export class PostgresClock {
   #schema: PostgresSchema | undefined;
-  /** The columns that may have got the server's time since the tasks' clock jumped, by table. Their rows look too old. */
+  /**
+   * The columns that a default or a trigger may have filled with the server's time since the tasks' clock jumped, by
+   * table. To the tasks, those values look too old.
+   */
   readonly #staleColumns = new Map<string, Set<string>>();
 
-  /** A statement may have changed the schema. */
+  /** Discards the cached schema, because a statement may have changed it. */
   forgetSchema(): void {
     this.#schema = undefined;
   }
 
-  /** Resolves to the text that reads the tasks' clock, and to advice if the statement may still depend on the server's. */
+  /**
+   * Rewrites a statement to read the tasks' clock. Resolves to the new text, and to advice for the user if the
+   * statement may still depend on the server's clock.
+   */
   async follow(
     sql: SqlStatement,
     session: ClockOffsets & { readonly isInTransaction: boolean },
@@ -42,7 +54,8 @@ export class PostgresClock {
     if (text === undefined) return { text, advice: 'Its text is unknown.' };
     const isInert = (part: string) => controlsTransaction.test(part) || evaluatesNothing.test(part);
     if (parts.every(isInert)) return { text };
-    // SET TRANSACTION would fail after a question, and LOCK would come after the snapshot.
+    // Inside a transaction, send no query before SET TRANSACTION, which would then fail, or before LOCK, which would
+    // then come after the snapshot.
     const mayAsk = !session.isInTransaction || !isInert(parts[0] ?? '');
     const schema =
       this.#schema ?? (mayAsk ? await this.#readSchema(ask, session.isInTransaction) : undefined);
@@ -55,7 +68,10 @@ export class PostgresClock {
     return { text: shifted, advice: this.#findDependence([...words, ...inner], sql, schema) };
   }
 
-  /** The question is rolled back, so neither its settings nor an error affect the session's transaction. */
+  /**
+   * Queries the schema and rolls back, so that neither the query's settings nor an error affect the session's
+   * transaction.
+   */
   async #readSchema(ask: AskValue, isInTransaction: boolean): Promise<PostgresSchema | undefined> {
     await ask(isInTransaction ? 'savepoint faultline' : 'begin isolation level read committed');
     await ask("select set_config('statement_timeout', '0', true), set_config('jit', 'off', true)");
@@ -93,7 +109,7 @@ export class PostgresClock {
     const codes = [words, ...definitions.map((one) => one.words ?? [])];
     for (const [table, columns] of this.#staleColumns) {
       if (!names.has(table)) continue;
-      // The columns that a view uses are unknown.
+      // It isn't known which columns a view uses, so assume that a view of this table uses them all.
       const isInView = definitions.some(
         ({ name, verbs, words: code }) =>
           verbs === '' &&
@@ -148,7 +164,10 @@ function isRelativeLiteral({ kind, text }: SqlWord): boolean {
   return kind === 'string' && isRelativeTime(text);
 }
 
-/** 'today' is only text in a statement that has no time in it. */
+/**
+ * Whether a statement may convert a string such as 'today' to a time. If the statement involves no time type, the
+ * string is just text.
+ */
 function mayConvertToTime(
   words: readonly SqlWord[],
   { parts }: SqlStatement,
@@ -162,7 +181,10 @@ function mayConvertToTime(
   return parts.some((part) => hasUnnamedColumns.test(part)) || words.some(isTemporal);
 }
 
-/** A default isn't used by a plain UPDATE, or by an INSERT that lists its column. */
+/**
+ * Whether a statement may fill a column from its default or trigger. A plain UPDATE doesn't use a default, nor does an
+ * INSERT that lists the column.
+ */
 function mayFill(
   { name, column = '', isDefault }: PostgresDefinition,
   { parts }: SqlStatement,
@@ -175,7 +197,7 @@ function mayFill(
   return names.has('insert') && !(table === name && listed.split(/[, ]/).includes(column));
 }
 
-/** Whether code may read the time in a column, also as a part of whole rows. */
+/** Whether SQL code may read the value of a column, either by name or as part of whole rows, as with `select *`. */
 function usesValue(words: readonly SqlWord[], column: string): boolean {
   return locateWords(words).some(({ clause, outerClause }, at) => {
     const before = codeAt(words, at - 1);

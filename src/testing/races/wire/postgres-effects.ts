@@ -1,7 +1,10 @@
 // What a statement of PostgreSQL does besides changing the tables that it names.
 import type { SqlStatement } from './sql.ts';
 
-/** Asks for the views that call a volatile function of the user, as a list in JSON. A query of one may write. */
+/**
+ * A query for the views that call a user-defined volatile function, as a JSON list. Selecting from such a view may
+ * write.
+ */
 export const writingViewsQuery = `with recursive used(class, id) as (
     select 'pg_proc'::regclass::oid, oid from pg_proc where provolatile = 'v' and oid >= 16384
     union select 'pg_class'::regclass::oid, ev_class from used
@@ -9,14 +12,19 @@ export const writingViewsQuery = `with recursive used(class, id) as (
     join pg_rewrite on pg_rewrite.oid = objid)
   select to_json(array(select lower(relname) from used join pg_class on class = 'pg_class'::regclass and oid = id))`;
 
-/** Asks for the functions that set a `lock_timeout`, their callers and the tables that they are triggers of, as a list in JSON. */
+/**
+ * A query for the functions that set a `lock_timeout`, their callers, and the tables that use them as triggers, as a
+ * JSON list.
+ */
 export const timedRoutinesQuery = `with recursive timed(id, name) as (
     select oid, lower(proname) from pg_proc where oid >= 16384 and concat(proconfig, prosrc) ~* 'lock_timeout'
     union select oid, lower(proname) from timed join pg_proc on oid >= 16384 and strpos(lower(prosrc), name) > 0)
   select to_json(array(select name from timed
     union select lower(relname) from timed join pg_trigger on tgfoid = id join pg_class on pg_class.oid = tgrelid))`;
 
-/** Statements that leave something in the session, and what removes it. */
+/**
+ * Statements that leave state in the session, such as a temporary table, each with the command that removes that state.
+ */
 const leftovers = [
   [
     /^create (?:or replace )?(?:global |local )?temp(?:orary)? (table|view|sequence) (?:if not exists )?([^ (]+).*/i,
@@ -60,7 +68,7 @@ export function changedSettings({ text = '', parts, values }: SqlStatement): rea
   return [...set, ...configured.filter((name) => /^[\w.]+$/.test(name))];
 }
 
-/** Whether one of these names, which are in lower case, is a word of the code. */
+/** Whether SQL code contains any of the given lower-case names as a word. */
 export function mentions(code: string, names: ReadonlySet<string>): boolean {
   return names.size > 0 && code.split(/\W+/).some((word) => names.has(word.toLowerCase()));
 }

@@ -1,4 +1,5 @@
-// Source: PostgreSQL's manual, "Frontend/Backend Protocol", section "Message Formats".
+// Reads and writes the messages of PostgreSQL's protocol. Source: PostgreSQL's manual, "Frontend/Backend Protocol",
+// section "Message Formats".
 import type { WireRequest } from './wire-protocol.ts';
 
 /** The letter that a message starts with. */
@@ -12,7 +13,7 @@ export function postgresMessageLength(bytes: Buffer): number {
   return length <= bytes.length ? length : 0;
 }
 
-/** Whether the bytes are one message without a type, as only the first of a connection is. */
+/** Whether the bytes are one message without a type letter. Only the first message of a connection has that form. */
 export function isUntyped(bytes: Buffer): boolean {
   return bytes.length >= 8 && bytes.readUInt32BE() === bytes.length;
 }
@@ -22,7 +23,7 @@ export function isStartup(bytes: Buffer): boolean {
   return isUntyped(bytes) && bytes.readUInt16BE(4) === 3;
 }
 
-/** Whether the bytes are whole messages of these types, and nothing else. */
+/** Whether the bytes consist only of complete messages whose type letters are in `types`. */
 export function isMessages(bytes: Buffer, types: string): boolean {
   for (let rest = bytes; rest.length > 0;) {
     const length = postgresMessageLength(rest);
@@ -40,12 +41,15 @@ export function postgresMessage(type: string, ...body: readonly (string | Buffer
   return message;
 }
 
-/** Encodes an error. */
+/** Encodes an ErrorResponse message with an SQLSTATE code. */
 export function errorMessage(code: string, text: string): Buffer {
   return postgresMessage('E', `SERROR\0VERROR\0C${code}\0M${text}\0\0`);
 }
 
-/** The messages up to the first one that the server answers. Undefined if that hasn't come. */
+/**
+ * The client's messages up to the first that makes the server reply, such as a Query or a Sync. Undefined if no such
+ * message has arrived yet.
+ */
 export function firstBatch(bytes: Buffer): readonly Buffer[] | undefined {
   const batch: Buffer[] = [];
   for (let rest = bytes; ;) {
@@ -58,7 +62,7 @@ export function firstBatch(bytes: Buffer): readonly Buffer[] | undefined {
   }
 }
 
-/** The messages that run a simple query, without a Sync. */
+/** Converts a simple query to the messages of the extended protocol, without the final Sync. */
 export function asExtendedQuery(query: Buffer): readonly Buffer[] {
   return [
     postgresMessage('P', '\0', query.subarray(5), '\0\0'),
@@ -68,12 +72,15 @@ export function asExtendedQuery(query: Buffer): readonly Buffer[] {
   ];
 }
 
-/** The server is ready, or waits for the data of a COPY. */
+/** Whether a message ends the reply to a query: the server is ready again, or waits for the data of a COPY. */
 export function endsQuery(message: Buffer): boolean {
   return 'ZG'.includes(messageType(message));
 }
 
-/** No ReadyForQuery follows a Flush: each message has one last answer, and an error ends them all. */
+/**
+ * Returns a test for the last message of the reply to a batch that ends with Flush. No ReadyForQuery follows a Flush,
+ * so it counts one final response for each message, or stops at an error.
+ */
 export function endsFlush(batch: readonly Buffer[]): WireRequest['isLast'] {
   let left = batch.filter((message) => 'PBDEC'.includes(messageType(message))).length;
   if (left === 0) return undefined;
@@ -125,7 +132,7 @@ export function shownValues(
   });
 }
 
-/** By the number of the type in `pg_type`. */
+/** Decoders for binary column values, by the OID of their type in `pg_type`. */
 const binaryReaders: Readonly<Record<number, (value: Buffer) => string | number | bigint>> = {
   16: (bool) => (bool[0] === 1 ? 't' : 'f'),
   19: asText,
@@ -160,7 +167,7 @@ export function firstRow(reply: readonly Buffer[]): readonly string[] {
   return row === undefined ? [] : valuesAt(row, 5).map(asText);
 }
 
-/** A column of a result, with the number of its type. */
+/** A column of a result, with the OID of its type. */
 export interface ResultColumn {
   readonly name: string;
   readonly type: number;
@@ -201,7 +208,10 @@ export function hasError(reply: readonly Buffer[]): boolean {
   return reply.some((message) => messageType(message) === 'E');
 }
 
-/** The server is ready, refuses, or asks for more. Authentication codes 0 and 12 ask for nothing. */
+/**
+ * Whether a message ends the server's reply during login: it is ready, refuses, or asks for more. Authentication codes
+ * 0 and 12 ask for nothing.
+ */
 export function endsPostgresLogin(message: Buffer): boolean {
   const type = messageType(message);
   return 'ZE'.includes(type) || (type === 'R' && ![0, 12].includes(message.readUInt32BE(5)));

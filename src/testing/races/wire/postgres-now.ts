@@ -2,10 +2,10 @@
 // Source: PostgreSQL's manual, "Current Date/Time" and "Date/Time Input".
 import { codeAt, type SqlWord } from './sql-schema.ts';
 
-/** The time that has passed for the tasks, in milliseconds. */
+/** How far the tasks' clock is ahead of the server's, in milliseconds. */
 export interface ClockOffsets {
   readonly now: number;
-  /** `now()` stands still during a transaction. */
+  /** The offset when the current transaction began, because `now()` stands still during a transaction. */
   readonly atBegin: number;
 }
 
@@ -13,9 +13,12 @@ export interface ClockOffsets {
 interface Place {
   /** The first keyword of the statement. */
   readonly verb: string;
-  /** The keyword of the innermost clause. It is `(` among arguments or in a nested expression. */
+  /**
+   * The keyword of the innermost clause, such as `where`. It is `(` inside a function's arguments or a nested
+   * expression.
+   */
   readonly clause: string;
-  /** The same, but it looks through parentheses. */
+  /** The keyword of the innermost clause, ignoring any parentheses around the word. */
   readonly outerClause: string;
 }
 
@@ -29,13 +32,19 @@ const keywordTypes = new Map([
 ]);
 const clauses =
   /^(?:select|from|where|group|having|order|limit|returning|set|values|into|using|conflict|do)$/;
-/** Other statements store an expression, or allow no subquery. */
+/**
+ * The kinds of statement in which a clock call can be rewritten. Other statements store the expression, or allow no
+ * subquery.
+ */
 const rewritableVerbs = /^(?:select|with|values|insert|update|delete|merge|\()$/;
 const precedesExpression =
   /^(?:[-+*/<>=~!@#%^&|?]+|[(,[]|:=|select|distinct|all|returning|where|having|on|by|and|or|not|between|symmetric|case|when|then|else|from)$/;
 const precedesTable = /^(?:from|using|join|lateral|[(,])$/;
 
-/** Makes the calls of `now()` and its relatives read the tasks' clock. Undefined if that might change anything else. */
+/**
+ * Rewrites the calls of `now()` and similar functions to read the tasks' clock. Undefined if that might change the
+ * statement's meaning in another way.
+ */
 export function shiftClockCalls(
   text: string,
   words: readonly SqlWord[],
@@ -43,9 +52,10 @@ export function shiftClockCalls(
 ): string | undefined {
   const calls = [...words.keys()].filter((at) => isClockCall(words, at));
   if (calls.length === 0) return text;
-  // The text is in another encoding, or a setting decides where a string ends.
+  // Give up if the text may be misparsed: it is in another encoding, or a server setting decides whether a backslash
+  // escapes a quote.
   const isUnclear = text.includes('\ufffd') || words.some((word) => word.text === '\\');
-  // Grouping sets tell two equal subqueries apart.
+  // Give up on grouping sets too: they would treat two rewritten calls as different expressions.
   if (isUnclear || /\b(?:rollup|cube|grouping(?:\s+sets)?)\s*\(/i.test(text)) return undefined;
   const places = locateWords(words);
   const endAt = places.findIndex(({ verb }) => /^(?:commit|end|rollback|abort)$/.test(verb));
@@ -61,7 +71,7 @@ export function shiftClockCalls(
     const mayBeNewTransaction = endAt >= 0 && endAt < at && offsets.atBegin !== offsets.now;
     if (mayBeNewTransaction || !startsExpression(words, first, place)) return undefined;
     const value = shiftCall(word.text, text.slice(start, end), offsets);
-    // A subquery keeps the name of the column, but is evaluated only once.
+    // A subquery keeps the column's name, but is evaluated only once, which would be wrong for `clock_timestamp()`.
     const named =
       word.text === 'clock_timestamp'
         ? keepColumnName(value, place, codeAt(words, first - 1), codeAt(words, last + 1))
@@ -80,14 +90,14 @@ function delimitCall(words: readonly SqlWord[], at: number): { first: number; la
   return { first: isQualified ? at - 2 : at, last: codeAt(words, at + 1) === '(' ? closeAt : at };
 }
 
-/** Whether a word is `now()` or one of its relatives. */
+/** Whether a word reads the clock, as `now()` and `current_timestamp` do. */
 export function isClockCall(words: readonly SqlWord[], at: number): boolean {
   if (keywordTypes.has(codeAt(words, at))) return !/^(?:as|\.)$/.test(codeAt(words, at - 1));
   const isCall = codeAt(words, at + 1) === '(' && codeAt(words, at + 2) === ')';
   return isCall && clockFunctions.test(words[at]?.text ?? '');
 }
 
-/** The place of each word. */
+/** For each word, the statement and the clause that it is in. */
 export function locateWords(words: readonly SqlWord[]): readonly Place[] {
   const outer: Place[] = [];
   let place: Place = { verb: '', clause: '', outerClause: '' };
@@ -118,11 +128,15 @@ function startsClause(word: string, before: string, { verb, clause }: Place): bo
   return word !== 'from' || before === 'delete' || (clause !== '(' && before !== 'distinct');
 }
 
-/** A call may also be a table, an alias, or part of the index that ON CONFLICT names. */
+/**
+ * Whether a clock call is used as a value. It may also be a table, an alias, or part of the index that ON CONFLICT
+ * names.
+ */
 function startsExpression(words: readonly SqlWord[], at: number, { verb, clause }: Place): boolean {
   const before = codeAt(words, at - 1);
   if (!rewritableVerbs.test(verb) || clause === 'conflict') return false;
-  // A call can't be an alias, so it follows DISTINCT ON (…).
+  // A function call right after `)` in a select list can't be an alias, so it must be the first column after DISTINCT
+  // ON (…).
   if (before === ')') return clause === 'select' && codeAt(words, at + 1) === '(';
   return precedesExpression.test(before) && !(clause === 'from' && precedesTable.test(before));
 }
@@ -135,7 +149,10 @@ function shiftCall(name: string, call: string, offsets: ClockOffsets): string {
   return `(current_timestamp + ${offset})::${type}${call.slice(name.length)}`;
 }
 
-/** A column is named after its function, also through parentheses, a cast and an ELSE. */
+/**
+ * Adds an alias to a rewritten `clock_timestamp()` if it names a result column, which it does even through parentheses,
+ * a cast or an ELSE. Undefined if the name can't be preserved.
+ */
 function keepColumnName(
   value: string,
   place: Place,

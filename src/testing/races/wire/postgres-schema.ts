@@ -1,15 +1,16 @@
-// Asks PostgreSQL what its schema may run. Source: PostgreSQL's manual, "System Catalogs".
+// Asks PostgreSQL for the code in its schema that a statement may run, such as views, triggers and defaults. Source:
+// PostgreSQL's manual, "System Catalogs".
 import { sqlWords, type SqlDefinition } from './sql-schema.ts';
 
 /** A function, view, default, trigger, policy or check. */
 export interface PostgresDefinition extends SqlDefinition {
-  /** The column that gets the code's value, if that is all that the code does. */
+  /** The column that receives the code's value, if filling that column is all that the code does. */
   readonly column?: string;
-  /** Whether a statement can give the column another value instead. */
+  /** Whether the code is a column's default, which a statement can override with its own value. */
   readonly isDefault?: boolean;
 }
 
-/** What tells whether a statement depends on the clock. */
+/** The parts of a PostgreSQL schema that decide whether a statement depends on the clock. */
 export interface PostgresSchema {
   readonly definitions: readonly PostgresDefinition[];
   /** The tables and views. */
@@ -18,7 +19,7 @@ export interface PostgresSchema {
   readonly temporalNames: ReadonlySet<string>;
 }
 
-/** Objects with lower numbers are built in. */
+/** The first OID of user-defined objects. Objects with lower OIDs are built in. */
 const userOidMin = 16_384;
 const timeTypes = `'{date,time,timetz,timestamp,timestamptz}'::regtype[]::oid[]`;
 /** The volatile built-in functions that are known to ignore the clock. */
@@ -47,7 +48,11 @@ const trees = `
   from pg_type t left join pg_constraint on contypid = t.oid where typtype = 'd' and t.oid >= ${userOidMin}
   union all select proname, '', null, concat(proargdefaults, to_jsonb(p) ->> 'prosqlbody') from routines p`;
 
-/** Operations 0 to 8 are CURRENT_DATE and its relatives. The numbers spell the ends of 'now', 'today' and 'tomorrow'. */
+/**
+ * An SQL expression that turns a stored expression tree into pseudo-code with its clock reads, tables and functions.
+ * Operations 0 to 8 are CURRENT_DATE and similar keywords. The numbers are the character codes of 'now', 'day' and
+ * 'row', as in 'today' and 'tomorrow'.
+ */
 const treeAsCode = `concat_ws(' ',
   case when tree ~ 'SQLVALUEFUNCTION :op [0-8] '
     or tree ~ 'COERCEVIAIO :arg .CONST[^}]* (110 111 119|100 97 121|114 111 119) ' then 'now()' end,
@@ -57,7 +62,7 @@ const treeAsCode = `concat_ws(' ',
       else (select quote_ident(proname) || case when pronargs > 1 then '(,)' else '()' end from pg_proc where oid = found[2]::oid)
     end, ' ') from regexp_matches(tree, '(relid|funcid|fnoid) ([0-9]+)', 'g') found))`;
 
-/** Asks for what {@link parseSchema} reads. It locks none of the user's tables. */
+/** The query whose result {@link parseSchema} reads. It locks none of the user's tables. */
 export const schemaQuery = `with
   routines as (select p.*, case when lanname in ('sql', 'plpgsql') then prosrc
       when lanname in ('c', 'internal') and (provolatile = 'i' or concat(probin, prosrc) ~ ${timelessLibraries}) then '' end as source

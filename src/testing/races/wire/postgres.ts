@@ -1,4 +1,4 @@
-// Source: PostgreSQL's manual, "Frontend/Backend Protocol".
+// Makes the requests of PostgreSQL schedulable. Source: PostgreSQL's manual, "Frontend/Backend Protocol".
 import { killedMessage } from '../task.ts';
 import { IdleTimeout } from './idle-timeout.ts';
 import { PostgresClock } from './postgres-clock.ts';
@@ -60,7 +60,7 @@ const flush = postgresMessage('H');
 /** A prepared statement. */
 interface Prepared {
   readonly text: string;
-  /** The types of its parameters, as a Parse message has them. */
+  /** The types of the statement's parameters, encoded as in a Parse message. */
   readonly types: Buffer;
 }
 
@@ -73,13 +73,15 @@ class PostgresSession implements Session {
   readonly #link: ServerLink;
   #isIntroduced = false;
   readonly #statements = new Map<string, Prepared>();
-  /** The columns, by statement. Some drivers ask for them only once. */
+  /** The result columns of each statement, by its text. They are cached because some drivers ask for them only once. */
   readonly #columns = new Map<string | undefined, readonly ResultColumn[]>();
   #resultFormats: readonly number[] = [];
   #bound = describeSql('', 'postgres');
   /** Whether a statement has run that only the next Sync commits. */
   #hasCursor = false;
-  /** How the transaction of a statement that commits late is ended. */
+  /**
+   * The message that will commit a statement whose commit is being delayed. Undefined if there is no such statement.
+   */
   #commitsBy: 'sync' | 'commit' | undefined;
   #state: 'ready' | 'copying' | 'failed' = 'ready';
   #timeoutsMs = { lock: 0, statement: 0 };
@@ -87,7 +89,10 @@ class PostgresSession implements Session {
   #mayChangeTimeouts = false;
   #passedAtBeginMs = 0;
   #hasSessionTimeout = false;
-  /** Whether its transaction may change the schema, which other sessions see only at its end. */
+  /**
+   * Whether the current transaction may change the schema. Other sessions see the change only when the transaction
+   * ends.
+   */
   #changesSchema = false;
   readonly #undo = new UndoLog();
 
@@ -150,7 +155,7 @@ class PostgresSession implements Session {
     };
   }
 
-  /** Follows what a message prepares and binds, and returns the statement that it runs. */
+  /** Tracks the statements that a message prepares or binds, and returns the statement that it executes, if any. */
   #executedBy(message: Buffer): readonly ReturnType<typeof describeSql>[] {
     const type = messageType(message);
     if (type === 'E' || type === 'c') return [this.#bound];
@@ -208,7 +213,9 @@ class PostgresSession implements Session {
     return exchange.hasExpired() ? ended.map((message) => this.#asTimeout(message)) : ended;
   }
 
-  /** Replication and COPY carry data that is not part of a statement. */
+  /**
+   * Handles data that isn't part of a statement: refuses replication, and notes COPY rows with values such as 'now'.
+   */
   #checkUnreadData(batch: readonly Buffer[], { label }: WireRequest): void {
     const [first = sync] = batch;
     const replicates =
@@ -239,7 +246,7 @@ class PostgresSession implements Session {
       return this.#link.ask(Buffer.concat(batch), endsQuery);
     }
     if (isQuery && parts.length > 1) {
-      // Several statements in one query are a transaction block already.
+      // Use an explicit BEGIN: several statements in one query already form a transaction block.
       await this.#ask('begin');
       this.#commitsBy = 'commit';
       return this.#link.ask(first, endsQuery);
@@ -262,7 +269,10 @@ class PostgresSession implements Session {
     ];
   }
 
-  /** The driver's prepared statement stays as it is: a copy with the tasks' time is bound in its place. */
+  /**
+   * Rewrites a batch of messages to use the tasks' clock. The driver's prepared statement stays as it is, and a
+   * rewritten copy is bound in its place.
+   */
   async #withTasksClock(
     batch: readonly Buffer[],
     { label }: WireRequest,
@@ -314,7 +324,10 @@ class PostgresSession implements Session {
     if (description !== undefined) this.#columns.set(sql?.text, describedColumns(description));
   }
 
-  /** Asks for the columns of a statement that the driver had described before the search. */
+  /**
+   * Asks for a statement's result columns if the driver had already described it before the search, so that the
+   * scheduler never saw them.
+   */
   async #describeColumns(
     batch: readonly Buffer[],
     reply: readonly Buffer[],
@@ -351,7 +364,8 @@ class PostgresSession implements Session {
   noteReply({ kind, label, sql }: WireRequest, reply: readonly Buffer[]): void {
     this.#idleTimeout.start(this.#link);
     const status = this.isUncommitted ? 'T' : statusOf(reply);
-    // A question must not end a cursor, or take the snapshot of a transaction that hasn't read yet.
+    // Decide whether the scheduler may send its own queries. They must not close a cursor, or take the snapshot of a
+    // transaction that hasn't read yet.
     const hasSnapshot = kind === 'step' ? !/^lock\b/i.test(label) : this.isLendable;
     const isUnderway = status === 'T' && hasSnapshot && (this.isInTransaction || kind === 'step');
     this.isLendable = this.#isIntroduced && (status === 'I' || isUnderway || this.isUncommitted);
@@ -385,7 +399,7 @@ class PostgresSession implements Session {
     );
     const [id, serverId, lock, statement, idle, session = 'null', statements = 'null'] =
       firstRow(reply);
-    // PostgreSQL has it since version 14.
+    // `idle_session_timeout` exists since PostgreSQL 14.
     this.#hasSessionTimeout = session !== 'null';
     if (this.#hasSessionTimeout) this.#idleTimeout.sessionMs = durationMs(session);
     this.#idleTimeout.ms = durationMs(idle);
@@ -436,7 +450,8 @@ class PostgresSession implements Session {
       return { ms: NaN, isInterruptible: false };
     }
     const ms = Math.min(...Object.values(this.#timeoutsMs).filter((one) => one > 0));
-    // A function could catch a timeout, but not a cancellation.
+    // Don't simulate the timeout by canceling a function: the function could catch a real timeout, but not a
+    // cancellation.
     const mayCatch = (part: string) =>
       /^(?:call|do)\b/i.test(part) ||
       (/^select\b/i.test(part) && calledFunctions(part).some((name) => !name.startsWith('pg_')));
@@ -444,7 +459,7 @@ class PostgresSession implements Session {
   }
 
   async interrupt(id: number): Promise<boolean> {
-    // An error would abort the transaction of this connection, so it cancels only those of its own role.
+    // Check the permission first, because a refused cancellation would abort this connection's transaction.
     const mayCancel = `pg_has_role(usesysid, 'usage') and not (select rolsuper from pg_roles where oid = usesysid)`;
     const reply = await this.#ask(
       `select pg_cancel_backend(pid) from pg_stat_get_activity(${id})
@@ -473,7 +488,7 @@ class PostgresSession implements Session {
   refusal(request: Buffer): Buffer {
     const types = (firstBatch(request) ?? []).map(messageType).join('');
     const ready = postgresMessage('Z', 'I');
-    // A driver that closes a cursor has had its error, or all of its rows.
+    // Confirm a request that only closes a cursor: the driver already got its error or all its rows.
     if (/^C*S$/.test(types)) {
       return Buffer.concat([...[...types.slice(1)].map(() => postgresMessage('3')), ready]);
     }
@@ -501,7 +516,10 @@ class PostgresSession implements Session {
     this.isLendable = true;
   }
 
-  /** Runs a statement of the scheduler. It has a name, so that the driver's unnamed statement survives. */
+  /**
+   * Runs a statement of the scheduler. It uses a named statement, so that it doesn't replace the driver's unnamed
+   * statement.
+   */
   #ask(text: string): Promise<readonly Buffer[]> {
     const name = 'faultline\0';
     const messages = [

@@ -15,9 +15,10 @@ export const wireProtocols = [
 ];
 
 /**
- * The protocols in which a client may have written these bytes. If there are several, only the server's answer can tell.
+ * The protocols in which a client may have written these bytes. If several fit, only the server's reply can decide.
  *
- * @param isNew - Whether they are the first of a connection. Otherwise it was opened before the search.
+ * @param isNew - Whether these are the first bytes of the connection. False if the connection was opened before the
+ * search.
  */
 export function fittingProtocols(bytes: Buffer, isNew: boolean): readonly WireProtocol[] {
   return wireProtocols.filter(({ matches, matchesHandshake = matches }) =>

@@ -2,17 +2,19 @@
 import { createHash } from 'node:crypto';
 import { commandName, usesOneKey } from './redis-commands.ts';
 
-/** With more keys, a database isn't searched for lifetimes. */
+/** A Redis database with more keys than this isn't scanned for keys with a lifetime (TTL). */
 const scannedMax = 20_000;
 
 /**
- * Shortens the lifetimes of keys and hash fields by the first argument. The second is all the time that was skipped.
- * Each further one is a mark, a database, a space, and
- * a key or `*` and the start of keys. The first entry for a key counts. Keys with the mark `!` or `?` are only looked at.
- * A lifetime that is due gets one last millisecond, so that it expires instead of being deleted.
+ * A Lua script that simulates the passing of time by shortening the lifetimes of keys and hash fields. A lifetime that
+ * runs out is set to one millisecond, so that the key expires instead of being deleted.
  *
- * Returns the due keys, and the marked ones that have a lifetime. Those of `?` that may be overdue come again with `~`.
- * A bare `?` stands for a database that is too large.
+ * The first argument is the time to subtract. The second is all the time skipped so far. Each further argument selects
+ * keys: an optional mark, a database number, a space, and either a key or `*` and a prefix, as in `0 lock` or `?0 *`.
+ * Keys with the mark `!` or `?` are only inspected. If several arguments select a key, the first counts.
+ *
+ * It returns the keys that have run out, and the marked keys that have a lifetime. A `?` key that may be overdue is
+ * listed again with `~`. A bare `?` means that a database was too large to scan.
  */
 export const agingScript = `
 local seen, found, ms = {}, {}, tonumber(ARGV[1])
@@ -50,7 +52,10 @@ const words = (text: string) => new Set(text.split(/\s+/));
 /** Commands whose result depends on keys that they don't name. */
 const seeingAllKeys = words('keys scan dbsize randomkey sort sort_ro swapdb');
 
-/** Commands that depend on the clock at most through the lifetimes of keys and fields. All others are named in the result. */
+/**
+ * Commands that depend on the clock at most through the lifetimes of keys and fields. Once time has been skipped, any
+ * other command gets a note in the result.
+ */
 const timeless =
   words(`append decr decrby delex digest get getdel getex getrange getset incr incrby incrbyfloat lcs mget mset
   msetnx psetex set setex setnx setrange strlen substr bitcount bitfield bitfield_ro bitop bitpos getbit setbit
@@ -81,10 +86,10 @@ export function isTimeless(argv: readonly string[]): boolean {
     case 'hsetex':
     case 'msetex':
       return !argv.some(isAbsolute);
-    // An id that the server generates is its time.
+    // With `*`, the server generates the entry's id from its clock.
     case 'xadd':
       return !argv.includes('*');
-    // The other forms have idle times.
+    // Only the summary form of XPENDING is safe: the other forms report idle times.
     case 'xpending':
       return argv.length === 3;
     case 'xclaim':
@@ -105,7 +110,7 @@ export function countClockReads(stats: string, countsLifetimes: boolean): string
     !isTimeless([name, '*']) ||
     name.endsWith('expireat') ||
     (countsLifetimes && name.endsWith('ttl'));
-  // Drivers and the scheduler send INFO and CLIENT at any time.
+  // Don't count INFO and CLIENT, because drivers and the scheduler send them at any time.
   return [...stats.matchAll(/cmdstat_([^:|]+)\S*?:calls=\d+/g)]
     .flatMap(([count, name]) =>
       isTimed(name!) && name !== 'info' && name !== 'client' ? count : [],
@@ -141,7 +146,7 @@ export function maySetDeadline(argv: readonly string[]): boolean {
   return argv.slice(3).some((word) => /^[12]\d{9}(?:\d{3})?$/.test(word));
 }
 
-/** Whether a command is known to use only keys that are among its arguments. */
+/** Whether a command is known to use only keys that are among its arguments. For a script, this inspects its text. */
 export function namesItsKeys(argv: readonly string[]): boolean {
   if (!isScript(argv)) return !seeingAllKeys.has(commandName(argv));
   const text = findScript(argv);
@@ -149,7 +154,7 @@ export function namesItsKeys(argv: readonly string[]): boolean {
   const aliases = [
     ...text.matchAll(/(\w+) in i?pairs\(KEYS\)|local (\w+) *= *KEYS\[\w+\] *[;\n]/g),
   ];
-  // A variable counts if nothing else gives it a value.
+  // A Lua variable counts as a declared key if it is only ever assigned from KEYS.
   const variables = aliases
     .map(([, item, local]) => item ?? local!)
     .filter((name, _, all) => {

@@ -1,4 +1,4 @@
-// Source: Redis's documentation, "Redis serialization protocol specification".
+// Makes the requests of Redis schedulable. Source: Redis's documentation, "Redis serialization protocol specification".
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { killedMessage } from '../task.ts';
@@ -34,25 +34,31 @@ export const redisProtocol: WireProtocol = {
 };
 
 const upkeep = /^(?:hello|auth|client|info|select|ping|quit|script|command|readonly)$/;
-/** The forms of those commands that other connections see. */
+/** The SCRIPT and CLIENT subcommands that involve other connections, and so are steps. */
 const changesServer = /^(?:script (?:flush|kill)|client (?:kill|(?:un)?pause|unblock|list))$/i;
 const settings = /^(?:select |client (?:setname|tracking|no-))/i;
 const reads = /^(?:[hm]?get(?:all)?|exists|p?ttl|.*range.*|.*(?:len|card|members?|score|scan))$/;
-/** The keys whose lifetimes follow the tasks' clock are the most recent ones. */
+/** Only this many of the most recently used keys have their lifetimes follow the tasks' clock. */
 const keysMax = 2000;
 /**
- * A blocking command gets at most this timeout, and is sent again until the tasks' clock says otherwise. So it ends soon even
- * if no other connection is free to unblock it.
+ * The real timeout that a blocking command is sent with. The command is resent until its own timeout has expired by the
+ * tasks' clock. So it ends soon even if no other connection is free to unblock it.
  */
 const renewalMs = { usual: 1000, alone: 10 };
 const nothing = /^(?:[*$]-1|_)\r\n$/;
 
-/** What the sessions of one server remember together. Keys start with their database and a space, and have a character for each byte. */
+/**
+ * The state that all sessions with one Redis server share. Each key is stored with its database number, as in `0 lock`,
+ * in Latin-1.
+ */
 interface ServerState {
   readonly keys: Set<string>;
-  /** The other keys that had a lifetime when the tasks' clock jumped. They may be other programs'. An empty entry stands for any key. */
+  /**
+   * Keys whose lifetimes weren't shortened when the tasks' clock jumped, because no request had named them and they may
+   * belong to other programs. An empty entry stands for any key.
+   */
   readonly unaged: Set<string>;
-  /** Those of them that may have expired for the tasks. */
+  /** The keys in `unaged` that may have expired by the tasks' clock. */
   readonly overdue: Set<string>;
   readonly watchers: Set<RedisSession>;
   sessionCount: number;
@@ -69,12 +75,12 @@ class RedisSession implements Session {
   readonly #sent = { database: '0', watched: new Set<string>(), multi: new Array<Buffer>() };
   readonly #undo = new UndoLog();
   #renewalMs: number | undefined;
-  /** The commands since a MULTI that the client sends one by one. */
+  /** The labels of the commands since a MULTI, if the client sends its transaction one command at a time. */
   #queued: string[] | undefined;
   #isInMulti = false;
-  /** Whether the server has used a type of RESP3. */
+  /** Whether the server has sent a RESP3 type, and so delivers notifications as push messages. */
   #hasPushes = false;
-  /** The number of channels and patterns, which an UNSUBSCRIBE without arguments answers one by one. */
+  /** The subscribed channels and patterns. An UNSUBSCRIBE without arguments gets one reply for each. */
   readonly #subscriptions = new Set<string>();
 
   constructor(link: ServerLink) {
@@ -136,7 +142,7 @@ class RedisSession implements Session {
     }
   }
 
-  /** Returns the number of replies. */
+  /** Tracks a SUBSCRIBE or UNSUBSCRIBE command, and returns how many replies the server will send. */
   #subscribe(argv: readonly string[]): number {
     const [, kind = '', isLeaving] = /^([ps]??)(un)?subscribe$/.exec(commandName(argv)) ?? [];
     const named = argv.slice(1).map((channel) => `${kind} ${channel}`);
@@ -162,7 +168,8 @@ class RedisSession implements Session {
     this.#undo.follow(exchange);
     const { unaged, overdue } = this.#server;
     if (passedMs === 0) for (const keys of [unaged, overdue]) keys.clear();
-    // A driver sends INFO only when it opens a connection.
+    // INFO reports the server's time, so check it if a task sent it. A driver sends INFO only when it opens a
+    // connection.
     const isOwnInfo = commandName(argv) === 'info' && exchange.sender !== undefined;
     const isChecked = passedMs > 0 && (wire.kind === 'step' || wire.kind === 'begin' || isOwnInfo);
     for (const command of commands) {
@@ -180,7 +187,10 @@ class RedisSession implements Session {
       : this.#link.ask(bytes, wire.isLast);
   }
 
-  /** A script's text may be unknown, but the server counts the commands that it calls. */
+  /**
+   * Runs scripts, and adds a note if they read the server's clock. A script's text may be unknown, so this compares the
+   * server's command counts before and after.
+   */
   async #runScripts(commands: readonly (readonly string[])[], bytes: Buffer, wire: WireRequest) {
     const maySeeUnaged = this.#server.unaged.size > 0 && !commands.every(namesItsKeys);
     const before = await this.#clockReads(maySeeUnaged);
@@ -192,7 +202,7 @@ class RedisSession implements Session {
     return reply;
   }
 
-  /** Names a command that reads the clock, or that may see a lifetime which wasn't shortened. */
+  /** Adds a note if a command reads the server's clock, or may use a key whose lifetime wasn't shortened. */
   #checkClock(argv: readonly string[]): void {
     const { unaged, overdue } = this.#server;
     const { database } = this.#sent;
@@ -242,11 +252,11 @@ class RedisSession implements Session {
   async #awaitData(argv: readonly string[], exchange: OutgoingRequest): Promise<readonly Buffer[]> {
     const argument = timeoutArgument(argv);
     const ms = blockingMs(argv);
-    // A read of the entries from now on would miss those that come between two tries.
+    // Don't resend an XREAD from `$`: it would miss the entries that are added between two attempts.
     if (argument === undefined || !(ms > 0) || argv.includes('$')) {
       return this.#link.ask(exchange.bytes, exchange.wire.isLast);
     }
-    // A server that tells no id may be too old for timeouts below a second.
+    // A server that reports no client id may be too old for timeouts below a second.
     const isAlone = this.#server.sessionCount === 1 && this.id !== undefined;
     this.#renewalMs = Math.min(ms, isAlone ? renewalMs.alone : renewalMs.usual);
     const bytes = encodeCommand(
@@ -345,7 +355,10 @@ class RedisSession implements Session {
     await hold(others);
   }
 
-  /** A shorter lifetime counts as a change of the key, so each WATCH that was intact is renewed afterward. */
+  /**
+   * Shortens the lifetimes of keys by `ms`. Redis counts that as a change of the key, so each WATCH that was still
+   * intact is renewed afterward.
+   */
   async #ageKeys(ms: number, held: readonly RedisSession[]): Promise<void> {
     const { keys, watchers } = this.#server;
     const intact: RedisSession[] = [];
@@ -353,7 +366,7 @@ class RedisSession implements Session {
     for (const watcher of watchers) {
       const info = await this.#ask('client', 'list', 'id', String(watcher.id));
       const flags = / flags=(\w+)/.exec(info)?.[1];
-      // Its connection has closed, or its transaction will fail anyway.
+      // Skip a watcher whose connection has closed, or whose transaction will fail anyway (flag `d`).
       if (flags === undefined && !info.startsWith('-')) watchers.delete(watcher);
       else if (flags?.includes('d') === true) continue;
       else if (flags !== undefined && held.includes(watcher) && watcher.#mayRenewWatch)
@@ -405,7 +418,7 @@ class RedisSession implements Session {
     this.#link.note(readsServerClock(asUtf8(key).replace(/^\d+/, 'expired'), advice));
   }
 
-  /** Whether one WATCH can name all of its keys again. */
+  /** Whether a single WATCH can renew all watched keys, which requires them to be in the current database. */
   get #mayRenewWatch(): boolean {
     const { database, watched } = this.#sent;
     return [...watched].every((key) => key.startsWith(`${database} `));
@@ -440,18 +453,22 @@ function commandAccess(argv: readonly string[]): Access {
   return isKnown ? { target: argv[1] ?? '', isRead: reads.test(name) } : anyData;
 }
 
-/** How long a command waits for data. 0 if it doesn't, or does forever. */
+/** The timeout of a blocking command. 0 if the command doesn't block, or blocks forever. */
 function blockingMs(argv: readonly string[]): number {
   const argument = timeoutArgument(argv);
   return argument === undefined ? 0 : Number(argv[argument.at]) * argument.unitMs;
 }
 
-/** The arguments that may be keys. A script may add to the names of its keys, so those start with `*`. */
+/**
+ * The arguments of a command that may be keys. A script may append to the names of its keys, so they are returned as
+ * prefixes, marked with `*`.
+ */
 function keysOf(argv: readonly string[]): readonly string[] {
   const name = commandName(argv);
   if (isScript(argv)) return argv.slice(3, 3 + Number(argv[2])).map((key) => `*${key}`);
   if (upkeep.test(name) || /^(?:keys|scan)$|subscribe$|publish$/.test(name)) return [];
-  // The others are values or patterns. If one is a key with a lifetime after all, the result names it.
+  // Skip arguments that look like values or patterns. If one is a key with a lifetime after all, it gets a note in the
+  // result.
   return argv
     .slice(1, usesOneKey.test(name) ? 2 : undefined)
     .filter((word) => /^[^*].{0,999}$/s.test(word));
@@ -460,7 +477,7 @@ function keysOf(argv: readonly string[]): readonly string[] {
 function commandText(argv: readonly string[]): string {
   const [, script = ''] = argv;
   const name = commandName(argv);
-  // A driver sends a script's text at first, and its hash from then on.
+  // Label a script by its hash, so that the label is stable: a driver sends the text at first, and only the hash later.
   const hash = () =>
     name.includes('sha') ? script : createHash('sha1').update(script).digest('hex');
   const shown = name.startsWith('eval') ? [`script ${hash().slice(0, 6)}`, ...argv.slice(3)] : argv;

@@ -10,12 +10,12 @@ export interface SqlWord {
   readonly end: number;
 }
 
-/** Code that a server runs when a statement uses a name. */
+/** Code that a server runs when a statement mentions `name`, such as a view, a function or a table's trigger. */
 export interface SqlDefinition {
   readonly name: string;
-  /** The kinds of statement that run it, such as `insert update`. Empty if all do. */
+  /** The kinds of statement that run the code, such as `insert update`. Empty if all kinds do. */
   readonly verbs: string;
-  /** Undefined if it can't be read. */
+  /** The code, split into words. Undefined if it can't be read. */
   readonly words: readonly SqlWord[] | undefined;
 }
 
@@ -76,7 +76,10 @@ function unquote(text: string): string {
   return text.slice(text.indexOf(quote) + 1, -1).replaceAll(quote + quote, quote);
 }
 
-/** The word at an index, to compare it with keywords. Anything quoted is `"`, and beyond the ends is `;`. */
+/**
+ * The word at an index, for comparing with keywords. A string or a quoted name gives `"`, and an index out of range
+ * gives `;`.
+ */
 export function codeAt(words: readonly SqlWord[], index: number): string {
   const { kind = 'code', text = ';' } = words[index] ?? {};
   return kind === 'code' ? text : '"';

@@ -1,14 +1,14 @@
 import { brief, type WireRequest } from './wire-protocol.ts';
 import { anyData, type Access } from '../access.ts';
 
-/** They differ in how strings and comments are written. */
+/** The SQL dialects, which differ in how strings and comments are written. */
 export type SqlDialect = 'postgres' | 'mysql';
 
 /** The SQL of a request. */
 export interface SqlStatement {
-  /** As the client wrote it. Undefined if it was prepared where the scheduler couldn't see it. */
+  /** The SQL as the client wrote it. Undefined for a prepared statement whose text the scheduler never saw. */
   readonly text: string | undefined;
-  /** Its statements, without comments, repeated spaces and the contents of strings. */
+  /** The individual statements, without comments, repeated spaces and the contents of strings. */
   readonly parts: readonly string[];
   readonly values: readonly string[];
 }
@@ -20,10 +20,10 @@ const begins = /^(?:begin|start transaction)\b/i;
 export const controlsTransaction =
   /^(?:begin|start transaction|commit|end|rollback|abort|savepoint|release|prepare transaction|xa)\b/i;
 const upkeep = /^(?:$|(?:savepoint|release|deallocate)\b)/i;
-/** Settings, and what drivers ask when they connect. */
+/** Matches statements that set or show a setting, and the queries that drivers send when they connect. */
 const settings =
   /^(?:(?:set|show|use)\b(?!.*\bselect\b)|select version\(\)|(?:select|with)\b.*\bpg_type\b)/i;
-/** These look like settings, but other connections see them. */
+/** Matches statements that look like session settings but affect other connections, such as SET GLOBAL. */
 const changesServer = /^set (?:global|persist|password|statement|@@global)|\b\w+_lock ?\(/i;
 const writes =
   /^(?:(?:insert|update|delete|merge|replace)\b|with\b.*\b(?:insert|update|delete)\b|select\b.*\bfor (?:no key )?update\b)/i;
@@ -75,7 +75,7 @@ export function describeSql(
   };
 }
 
-/** A statement whose text is unknown may do anything. */
+/** Describes a statement whose text is unknown, on the assumption that it may read or write anything. */
 export function describeUnknownSql(label: string, values: readonly string[] = []): Description {
   return {
     label,
@@ -96,7 +96,7 @@ function mayWrite(part: string): boolean {
   return writes.test(part) || locksOrStores || calledFunctions(part).length > 0;
 }
 
-/** Whether the text doesn't tell which data a statement uses. */
+/** Whether a statement may run code such as a function, so that its text doesn't show which data it uses. */
 function runsCode(part: string): boolean {
   if (queries.test(part)) return calledFunctions(part).length > 0;
   return !writes.test(part) && !controlsTransaction.test(part);
@@ -183,12 +183,12 @@ function shortString(text: string): string {
   return text.length > labelMax.string ? `${text.slice(0, 40)}…${text.slice(-1)}` : text;
 }
 
-/** ORMs write `"public"."orders"."id"` for `id`. */
+/** Shortens qualified names for a label: ORMs write `"public"."orders"."id"` for `id`. */
 function withoutQualifiers(sql: string): string {
   return sql.replace(/('[^']*')|(?:["`]\w+["`]\.){0,2}["`](\w+)["`]/g, '$1$2');
 }
 
-/** A long statement loses its columns and values before its condition. */
+/** Shortens a statement for a label. It cuts the columns and values first, to keep the WHERE clause. */
 function statementLabel(sql: string): string {
   const short = sql.replace(/^(select) .{50,}? (from) /i, '$1 … $2 ');
   const [head, condition] = splitAtWhere(short);
@@ -197,7 +197,7 @@ function statementLabel(sql: string): string {
   return `${brief(head, labelMax.statement / 2)} ${brief(condition, labelMax.statement / 2)}`;
 }
 
-/** A statement up to its outermost `where`, and from there on. The second is empty if it has none. */
+/** Splits a statement before its outermost `where`. The second part is empty if it has no `where`. */
 export function splitAtWhere(sql: string): readonly [string, string] {
   let found = { depth: Infinity, index: sql.length };
   let depth = 0;
@@ -219,7 +219,7 @@ export function sqlAccess(sql: string, values: readonly string[]): Access {
   return { target: table?.toLowerCase() ?? '', rows, isRead };
 }
 
-/** The first rows of a result, in a few words. The first one names the columns. */
+/** A short text for the first rows of a result. Only the first row shows the names of the columns. */
 export function rowsText(
   columns: readonly string[],
   rows: readonly (readonly string[])[],
@@ -242,7 +242,7 @@ export function changedText(count: number): string {
   return count === 1 ? '1 row' : `${count} rows`;
 }
 
-/** Whether some waiters block each other. The server will end that with an error. */
+/** Whether the wait-for graph has a cycle. The server will end such a deadlock with an error. */
 export function hasDeadlock<Id>(blockers: ReadonlyMap<Id, readonly Id[]>): boolean {
   const left = new Map(blockers);
   for (let round = 0; round < blockers.size; round += 1) {

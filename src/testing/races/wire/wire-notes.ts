@@ -1,9 +1,9 @@
-// What a search says where it can't make a server behave as a schedule needs.
+// The notes that a search adds to its result when it can't make a server behave as a schedule requires.
 import { brief } from './wire-protocol.ts';
 import type { SearchNote } from '../notes.ts';
 
 /**
- * Said if a request isn't known to be independent of its server's clock, after the tasks' clock has jumped.
+ * The note for a request that may read its server's clock after the tasks' clock has jumped ahead.
  *
  * @param advice - What depends on the clock, or how to avoid that, in whole sentences.
  */
@@ -19,7 +19,7 @@ export function readsServerClock(
   };
 }
 
-/** The same for a server of which nothing is known. */
+/** The note for a request to an arbitrary server in another process, after the tasks' clock has jumped ahead. */
 export function foreignClock(label: string, port: number | undefined): SearchNote {
   const ignore =
     port === undefined
@@ -36,7 +36,10 @@ export function withoutValues(label: string): string {
   return label.replace(/'[^']*'|[\w-]*\d[\w-]*|\[.*/g, '');
 }
 
-/** Said if the timeout of a blocked request expired for only one of the server and the tasks, or is unknown. */
+/**
+ * The note for a blocked request whose timeout is unknown, or expired by only one of the server's clock and the tasks'
+ * clock.
+ */
 export function timeoutOnServerClock(label: string): SearchNote {
   return {
     topic: 'timeout',
@@ -46,7 +49,7 @@ export function timeoutOnServerClock(label: string): SearchNote {
   };
 }
 
-/** Said if a transaction was idle for the tasks for longer than its server allows. */
+/** The note for a transaction that, by the tasks' clock, was idle for longer than its server allows. */
 export function idleTransaction(label: string, timeoutMs: number): SearchNote {
   return {
     topic: 'idle transaction',
@@ -56,7 +59,7 @@ export function idleTransaction(label: string, timeoutMs: number): SearchNote {
   };
 }
 
-/** Said if a request or a task was blocked for longer than a timer that its driver has set for it. */
+/** The note for a request or a task that was blocked for longer than its driver's timeout. */
 export function timeoutOfDriver(waiter: string, delayMs: number): SearchNote {
   return {
     topic: 'driver timeout',
@@ -66,7 +69,7 @@ export function timeoutOfDriver(waiter: string, delayMs: number): SearchNote {
   };
 }
 
-/** Said if a task has written a part of an HTTP request, and waits for something before it writes the rest. */
+/** The note for a task that has written part of an HTTP request, and waits for something before it writes the rest. */
 export function streamedRequest(task: string, port: number | undefined): SearchNote {
   const ignore =
     port === undefined ? '' : `, or pass { ignorePorts: [${port}] } if its order doesn't matter`;
@@ -78,7 +81,7 @@ export function streamedRequest(task: string, port: number | undefined): SearchN
   };
 }
 
-/** Said if delaying a commit would change what a request does. */
+/** The note for a request whose commit can't be delayed without changing what the request does. */
 export function noLateCommit(label: string, reason: string): SearchNote {
   return {
     topic: 'late commit',
@@ -88,7 +91,7 @@ export function noLateCommit(label: string, reason: string): SearchNote {
   };
 }
 
-/** Said if the lifetime of a key can't be shortened without a client noticing. */
+/** The note for a Redis key whose lifetime can't be shortened without breaking a WATCH. */
 export function unagedKey(key: string): SearchNote {
   return {
     topic: 'watched key',
@@ -98,7 +101,7 @@ export function unagedKey(key: string): SearchNote {
   };
 }
 
-/** Said if a client may have been told of a lifetime that the scheduler has shortened. */
+/** The note for a Redis notification that the scheduler may have caused by shortening a key's lifetime. */
 export function noticedAging(label: string): SearchNote {
   return {
     topic: 'aging',
@@ -108,7 +111,7 @@ export function noticedAging(label: string): SearchNote {
   };
 }
 
-/** Said if a request fits two protocols. */
+/** The note for a request that fits more than one wire protocol. */
 export function ambiguousRequest(names: readonly string[]): SearchNote {
   return {
     topic: 'ambiguous',
@@ -118,7 +121,7 @@ export function ambiguousRequest(names: readonly string[]): SearchNote {
   };
 }
 
-/** Said if the rest of a response comes when another process decides. */
+/** The note for an HTTP response that another process streams, so that its parts can't be scheduled. */
 export function foreignStream(task: string): SearchNote {
   return {
     topic: 'stream',

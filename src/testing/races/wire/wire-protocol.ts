@@ -9,25 +9,31 @@ export interface WireProtocol {
   readonly matches: (bytes: Buffer) => boolean;
   /** Whether a client opens a connection with these bytes. Without it, any request may be the first. */
   readonly matchesHandshake?: (bytes: Buffer) => boolean;
-  /** Whether a server has answered in this protocol. It decides if a request fits two protocols. */
+  /** Whether a server's reply is in this protocol. Used if a request fits more than one protocol. */
   readonly matchesAnswer?: (bytes: Buffer) => boolean;
-  /** Whether they are for the driver alone, such as the start of TLS, and may go to the server unseen. */
+  /**
+   * Whether the bytes are the driver's own housekeeping, such as a request to start TLS, which can go to the server
+   * unscheduled.
+   */
   readonly isUpkeep?: (bytes: Buffer) => boolean;
   /** Whether a server wrote these bytes as a notification, which reveals a connection that only listens. */
   readonly matchesNotification?: (bytes: Buffer) => boolean;
-  /** A message, read as Latin-1, without the numbers and times that differ even if a task only polls. */
+  /** Removes ids and timestamps from a message, read as Latin-1, so that repeated polling requests compare equal. */
   readonly withoutStamps?: (message: string) => string;
   readonly open: (link: ServerLink) => Session;
 }
 
-/** How a session reaches its server. The driver sees nothing of it. */
+/** A session's own channel to its server. The driver sees none of the traffic on it. */
 export interface ServerLink {
   /** Sends a request, and resolves to the messages of its reply. */
   readonly ask: (bytes: Buffer, isLast: WireRequest['isLast']) => Promise<readonly Buffer[]>;
-  /** Keeps the driver's requests back while another session needs this one. It must not be busy. */
+  /**
+   * Holds back the driver's requests while another session uses this connection. Call it only if the connection isn't
+   * busy.
+   */
   readonly borrow: (use: () => Promise<void>) => Promise<unknown>;
   readonly isBusy: () => boolean;
-  /** What the sessions of one server remember together. */
+  /** The state that all sessions with this server share. `create` makes it on first use. */
   readonly shared: <State>(create: () => State) => State;
   /** How far sleeps and pauses have moved the tasks' clock ahead of the server's. */
   readonly passedMs: () => number;
@@ -37,33 +43,37 @@ export interface ServerLink {
   readonly localPort: () => number | undefined;
 }
 
-/** One request, as the bytes at the start of a client's output. */
+/** A request that was parsed from the start of a client's output. */
 export interface WireRequest {
   readonly length: number;
   /** The statement or command, for the diagram. */
   readonly label: string;
   /**
-   * A `step` waits for its turn, and so does a `setting` unless it is part of opening a connection. The others pass at once:
-   * `begin` opens a transaction, and `upkeep` is a login, a ping or the like. An unknown request is a step.
+   * Whether the request is scheduled. A `step` is, and so is a `setting` unless it is part of opening a connection. The
+   * others are sent at once: `begin` opens a transaction, and `upkeep` is housekeeping such as a login or a ping. An
+   * unknown request is a step.
    */
   readonly kind: 'step' | 'setting' | 'begin' | 'upkeep';
   /** The name of a setting, without its value. */
   readonly setting?: string;
-  /** Gets each message of the reply in turn. Undefined if the server doesn't reply. */
+  /** Called with each message of the reply, and returns true for the last. Undefined if the server doesn't reply. */
   readonly isLast: ((message: Buffer) => boolean) | undefined;
   readonly access?: Access;
   readonly sql?: SqlStatement;
-  /** Whether it only gives something up, as a rollback does, so that a killed task may still send it. */
+  /** Whether the request only releases something, as a rollback does, so that a killed task may still send it. */
   readonly isRollback?: boolean;
-  /** Whether it may write, and commits by itself outside of a transaction. */
+  /**
+   * Whether the request may write and would commit automatically outside a transaction, so that the scheduler can delay
+   * its commit.
+   */
   readonly mayCommitLate?: boolean;
-  /** Whether the server may hold it until another client acts. */
+  /** What the server may block the request on until another client acts: a lock, or new data as with BLPOP. */
   readonly waitsFor?: 'lock' | 'data';
-  /** Whether another protocol follows it on this connection. */
+  /** Whether the connection switches to another protocol after this request. */
   readonly isUpgrade?: boolean;
-  /** Whether it is the body of an HTTP request whose head went ahead. */
+  /** Whether this is the body of an HTTP request whose head was sent separately. */
   readonly isBody?: boolean;
-  /** What differs while a saved schedule without an edition is repeated. */
+  /** The fields that differ when a schedule in an old format, without an edition number, is repeated. */
   readonly beforeEditions?: Partial<Pick<WireRequest, 'kind' | 'mayCommitLate'>>;
 }
 
@@ -73,29 +83,35 @@ export interface OutgoingRequest {
   readonly bytes: Buffer;
   /** The task whose changes to the session a kill has to undo. Undefined for the test's and the driver's own requests. */
   readonly sender: object | undefined;
-  /** Whether its commit should wait for {@link Session.commit}. */
+  /** Whether the request's commit should wait for {@link Session.commit}. */
   readonly commitsLate: boolean;
-  /** Whether its timeout follows the tasks' clock. */
+  /** Whether the server's timeout for the request follows the tasks' clock. */
   readonly followsClock: boolean;
-  /** Whether its timeout has expired for the tasks, so that an interruption stands for that. */
+  /** Whether the request's timeout has expired by the tasks' clock. An interruption is then reported as a timeout. */
   readonly hasExpired: () => boolean;
-  /** Whether a timeout of this length is still to come, whatever the server's clock says. */
+  /** Whether the request should keep waiting, because a timeout of this length hasn't expired by the tasks' clock. */
   readonly keepsWaiting: (timeoutMs: number) => boolean;
-  /** A session calls this after its own questions, so that their time doesn't make the request seem slow. */
+  /**
+   * A session calls this just before it sends the request, so that the time of its own queries doesn't make the request
+   * seem slow.
+   */
   readonly onSend: () => void;
 }
 
 /** The time after which a server gives up on a blocked request. */
 export interface ServerTimeout {
-  /** NaN if it is unknown. */
+  /** The timeout in milliseconds. NaN if it is unknown. */
   readonly ms: number;
   /** Whether the session can make {@link Session.interrupt} look like this timeout. */
   readonly isInterruptible: boolean;
-  /** If the session asks again whenever the server gives up too early: the real time after which that happens. */
+  /**
+   * Set if the session sends the request with a short real timeout and resends it on expiry: the length of that
+   * timeout.
+   */
   readonly renewedAfterMs?: number;
 }
 
-/** The state of one connection. */
+/** The protocol-specific state and logic of one connection. */
 export interface Session {
   /** The first request in the client's output. Undefined if it is incomplete. */
   nextRequest(bytes: Buffer): WireRequest | undefined;
@@ -103,34 +119,40 @@ export interface Session {
   messageLength(bytes: Buffer): number;
   /** Sends a request of the driver, and resolves to the reply that the driver is to get. */
   exchange(exchange: OutgoingRequest): Promise<readonly Buffer[]>;
-  /** A reply in a few words. */
+  /** A short text for a reply, for the diagram. */
   resultText(reply: readonly Buffer[], request: WireRequest): string;
   noteReply?(request: WireRequest, reply: readonly Buffer[]): void;
 
-  /** Whether {@link Session.introduce} has to come before these bytes. */
+  /** Whether {@link Session.introduce} must be called before these bytes are parsed. */
   needsIntroduction?(bytes: Buffer): boolean;
-  /** Asks the server who it is, and what happened on the connection before the search. */
+  /** Asks the server for its identity, and for session state from before the search, such as prepared statements. */
   introduce?(): Promise<void>;
-  /** How the server names itself, by whichever address it is reached. */
+  /** An id that the server reports for itself, which is the same under all its addresses. */
   readonly serverId?: string | undefined;
-  /** How the server names this connection. */
+  /** The server's id for this connection. */
   readonly id?: number | undefined;
-  /** Whether the scheduler may ask a question of its own now, without changing what the driver will see. */
+  /** Whether the scheduler may send its own query on this connection now, without changing what the driver will see. */
   readonly isLendable?: boolean;
-  /** Whether the server holds the requests of all these connections until a task goes on. Undefined if it won't say. */
+  /**
+   * Whether the requests of all these connections are blocked in the server until another task acts. Undefined if the
+   * server won't say.
+   */
   areBlocked?(ids: readonly number[]): Promise<boolean | undefined>;
-  /** The timeout of the request that the server holds. Undefined if it has none. */
+  /** The server's timeout for a blocked request. Undefined if it has none. */
   timeoutOf?(request: WireRequest, bytes: Buffer): ServerTimeout | undefined;
-  /** Ends the wait of another connection. False if the server refuses. */
+  /** Cancels the blocked request of another connection. Returns false if the server refuses. */
   interrupt?(id: number): Promise<boolean>;
 
-  /** Whether the server sends notifications. */
+  /** Whether the connection has subscribed to notifications. */
   isListening?: boolean;
   /** The text of a message, if it is a notification. */
   notificationText?(message: Buffer): string | undefined;
   /** Makes a round trip, after which all earlier notifications have arrived. */
   ping?(): Promise<unknown>;
-  /** Lets an unfinished reply end with its head, and the rest follow as notifications. False if it has no head yet. */
+  /**
+   * Treats the head of a partly received reply as the whole reply, and the rest as notifications. Returns false if the
+   * head is incomplete.
+   */
   startStream?(input: Buffer): boolean;
   /** Whether more of a reply is to come. */
   readonly isStreaming?: boolean;
@@ -138,16 +160,22 @@ export interface Session {
   readonly isInTransaction?: boolean;
   /** Whether the last statement has succeeded, and waits for {@link Session.commit}. */
   readonly isUncommitted?: boolean;
-  /** Returns the statement's reply as if it had committed by itself. */
+  /**
+   * Commits a statement whose commit was delayed. Resolves to the reply that the statement would have had with
+   * autocommit.
+   */
   commit?(reply: readonly Buffer[]): Promise<readonly Buffer[]>;
 
-  /** The error that a killed task gets for a request. Without it, the connection is closed. */
+  /**
+   * The error reply that a killed task gets for a request. If a protocol lacks this method, the connection is closed
+   * instead.
+   */
   refusal?(request: Buffer): Buffer;
   /** The reply to a killed task's rollback, without the warning that there was nothing left to roll back. */
   withoutWarnings?(reply: readonly Buffer[]): readonly Buffer[];
   /** Undoes what the server would undo if the client's process died. */
   reset?(): Promise<unknown>;
-  /** Lets the server's data age by this many milliseconds. */
+  /** Ages the server's data by this many milliseconds, for example by shortening the lifetimes of keys. */
   passTime?(ms: number): Promise<unknown>;
 }
 
@@ -156,14 +184,17 @@ export class UndoLog {
   #sender: object | undefined;
   readonly #commands = new Map<string, string>();
 
-  /** Forgets the changes of an earlier sender, which has left them to others. */
+  /**
+   * Clears the log when a different task uses the session. The previous task has released the session, so its changes
+   * stay.
+   */
   follow({ wire, sender }: OutgoingRequest): void {
     if (wire.kind === 'upkeep' || wire.kind === 'begin' || sender === this.#sender) return;
     this.#sender = sender;
     this.#commands.clear();
   }
 
-  /** Whether a change of this thing has to be recorded: only the first one of a task is. */
+  /** Whether a change of `thing`, such as a setting, still needs an undo command. Only a task's first change does. */
   lacks(thing: string): boolean {
     return this.#sender !== undefined && !this.#commands.has(thing);
   }
@@ -180,10 +211,13 @@ export class UndoLog {
   }
 }
 
-/** Memory in which there is room after the bytes that {@link appended} has returned. */
+/** The buffers that {@link appended} has allocated with spare room at the end. */
 const growing = new WeakSet<ArrayBufferLike>();
 
-/** Appends in amortized constant time per byte. `start` must end where the last result ended. */
+/**
+ * Concatenates two buffers in amortized constant time per byte. If `start` comes from an earlier call, it must end
+ * where that call's result ended.
+ */
 export function appended(start: Buffer, more: Buffer): Buffer {
   if (start.length === 0 || more.length === 0) return start.length === 0 ? more : start;
   const length = start.length + more.length;
@@ -197,7 +231,7 @@ export function appended(start: Buffer, more: Buffer): Buffer {
   return whole;
 }
 
-/** Cuts a value off for a label. */
+/** Truncates a text for a label, and replaces its control characters. */
 export function brief(text: string, lengthMax = 40): string {
   const printable = text.slice(0, lengthMax).replace(/\p{Cc}+/gu, ' ');
   return text.length > lengthMax ? `${printable}…` : printable;
