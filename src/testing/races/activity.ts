@@ -19,7 +19,7 @@ export function realTime(): number {
   return readRealClock(performanceNow);
 }
 
-/** Waits for work, but not beyond a moment of {@link realTime}. False if that came first. */
+/** Waits for a promise until the {@link realTime} `at`. Returns false if the time ran out first. */
 export async function endsBefore(work: Promise<unknown>, at: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<boolean>((resolve) => {
@@ -33,30 +33,30 @@ export async function endsBefore(work: Promise<unknown>, at: number): Promise<bo
   }
 }
 
-/** Something that ends by itself, such as reading a file or opening a connection. */
+/** Asynchronous work that ends without the scheduler's help, such as reading a file or opening a connection. */
 export interface RealWork {
   readonly name: string;
   /** `idle` work may become busy again. */
   readonly state: () => 'busy' | 'idle' | 'done';
 }
 
-/** A task that spins on `setImmediate` for this many turns waits for another one. */
+/** A task that loops on `setImmediate` for this many turns is assumed to be waiting for another task. */
 const spinsMax = 200;
-/** An addon may keep a resource for callbacks that never come. */
+/** How long to wait for the work of a native addon, which may hold a resource for callbacks that never come. */
 const addonMs = 2000;
 
-/** Watches what goes on in this process, to tell when nothing will happen unless the scheduler lets it. */
+/** Watches the asynchronous activity in this process, to detect when every task is waiting for the scheduler. */
 export class Activity {
-  /** When to stop waiting for quiet, by {@link realTime}. */
+  /** The {@link realTime} at which to stop waiting for the process to become idle. */
   endsAt = Infinity;
-  /** Gets each event that may have made a step possible. */
+  /** Called after each event that may have enabled a step. */
   listener: (() => void) | undefined;
   readonly #work = new Map<number | object, RealWork>();
   #eventCount = 0;
   #immediateCount = 0;
   #wake: (() => void) | undefined;
   readonly #starts;
-  // This one slows down every promise, so it is enabled only while there is work.
+  // Detects the end of real work. The hook slows down every promise, so it is enabled only while such work is running.
   readonly #ends = createHook({
     after: (id) => {
       const work = this.#work.get(id);
@@ -66,7 +66,7 @@ export class Activity {
     },
   });
 
-  /** @param onTimer - Gets each new timer. */
+  /** @param onTimer - Called with each new timer. */
   constructor(onTimer: (resource: object) => void) {
     this.#starts = createHook({
       init: (id, type, _, resource: object) => {
@@ -86,19 +86,19 @@ export class Activity {
     this.#ends.disable();
   }
 
-  /** Something has happened that may lead to more. */
+  /** Records an event that may cause further activity, so the process isn't idle yet. */
   note(): void {
     this.#eventCount += 1;
     this.wake();
   }
 
-  /** Ends a {@link Activity.wait}. */
+  /** Resolves a pending {@link Activity.wait}, and calls the listener. */
   wake(): void {
     this.listener?.();
     this.#wake?.();
   }
 
-  /** Adds work that no hook sees. It replaces earlier work with the same key. */
+  /** Registers work that the async hooks can't see. It replaces earlier work with the same key. */
   expect(key: object, work: RealWork): void {
     this.#work.set(key, work);
   }
@@ -119,7 +119,7 @@ export class Activity {
     }
   }
 
-  /** The name of some work that is on its way. */
+  /** The name of any real work that is still running, or undefined. */
   pendingWork(): string | undefined {
     if (this.#work.size === 0) return undefined;
     for (const [key, work] of this.#work) {
@@ -143,7 +143,7 @@ export class Activity {
     });
   }
 
-  /** Forgets the streams of a schedule that has ended. */
+  /** Forgets idle work, such as zlib streams, that a finished schedule has left behind. */
   forgetIdleWork(): void {
     for (const [key, work] of this.#work) if (work.state() !== 'busy') this.#work.delete(key);
     if (this.#work.size === 0) this.#ends.disable();

@@ -5,16 +5,21 @@ import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import { ownTask, type Task } from './task.ts';
 
-/** A stack with a line of the user's code. It is formatted only if a diagram shows it. */
+/**
+ * An error whose stack contains a line of the user's code. The stack is formatted only if a diagram shows that line.
+ */
 export type CallSite = Error;
 
-/** There may be an ORM between the code and its database. */
+/** How many stack frames to capture. An ORM can put many frames between the user's code and the database driver. */
 const framesMax = 50;
 
 let isRecording = false;
 /** A driver often writes from a callback, so each promise and callback keeps the call site that has led to it. */
 const causes = new WeakMap<object, CallSite>();
-/** postgres.js queues each query in a microtask, and may write it from an older callback. These have come since a task's last write. */
+/**
+ * For each task, the call sites of the microtasks queued since its last write to a socket. postgres.js queues each
+ * query in a microtask, and may write the query from an older callback.
+ */
 const queued = new WeakMap<Task, readonly CallSite[]>();
 const hook = createHook({
   init(_id, type, _trigger, resource: object) {
@@ -26,7 +31,9 @@ const hook = createHook({
   },
 });
 
-/** Records call sites while `work` runs. This makes every promise slow, so only the repetition of a failure does it. */
+/**
+ * Records call sites while `work` runs. This makes every promise slow, so it is only used to rerun a failing schedule.
+ */
 export async function withCallSites<Value>(work: () => Promise<Value>): Promise<Value> {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = framesMax;
@@ -47,7 +54,10 @@ export function currentCallSite(): CallSite | undefined {
   return findOnStack() ?? causes.get(executionAsyncResource()) ?? ownTask()?.place;
 }
 
-/** The same for a driver's write. Undefined if it may carry the requests of several lines. */
+/**
+ * The user's line that has led to a driver's write to a socket. Undefined if the write may carry requests from several
+ * lines.
+ */
 export function callSiteOfWrite(): CallSite | undefined {
   const task = ownTask();
   if (!isRecording || task === undefined) return currentCallSite();
@@ -125,7 +135,7 @@ export function definingFileOf(code: object): string | undefined {
   return url;
 }
 
-/** The id by which a session of the inspector knows a value. */
+/** The remote object id under which an inspector session can refer to a value. */
 export function inspectorId(session: Session, value: object): string {
   // The inspector sees only the main context, and Jest runs tests in another one. It answers before `post` returns.
   const main = runInThisContext('globalThis') as { faultline$$inspected?: object };
@@ -143,7 +153,7 @@ export function isLibrary(path: string): boolean {
   return /[\\/]node_modules[\\/]|[\\/]runtime[\\/](?:client|library)\.m?js$/.test(path);
 }
 
-/** Leaves the lines that a reader of a failed test knows: those of the test and of the tested code. */
+/** Removes Faultline's frames from an error's stack, which leaves the frames of the test and the tested code. */
 export function hideOwnFrames(error: unknown): void {
   if (!(error instanceof Error) || error.stack === undefined) return;
   const frames = error.stack.split('\n');
@@ -162,12 +172,15 @@ function pathOf(file: string): string {
 }
 
 const [ownFrame = ''] = new Error().stack?.split('\n').slice(1) ?? [];
-/** Where this module is, as source or in a package. */
+/** The folder of this module, whether it runs from source or from the built package. */
 const ownFolder = dirname(positionIn(ownFrame)?.path ?? '');
 /** In a package, this module is part of a chunk, one folder below `src`. */
 const srcFolder = join(ownFolder, basename(ownFolder) === 'races' ? '../..' : '..');
 const ownFolders = [ownFolder, join(ownFolder, 'wire'), join(srcFolder, 'testing')];
-/** As source, these modules lie between the user's code and the functions of Node that they wrap. */
+/**
+ * The modules whose wrappers appear on the stack between the user's code and Node's functions, when Faultline runs from
+ * source.
+ */
 const wrappers = ['base/global-wrappers.ts', 'testing/programs/globals.ts'].map((file) =>
   join(srcFolder, file),
 );

@@ -9,11 +9,13 @@ export interface Failures {
   readonly kills: number;
   readonly lostReplies: number;
   readonly redeliveries: number;
-  /** In milliseconds. Each happens at most once. */
+  /** The durations of the pauses, in milliseconds. Each pause happens at most once. */
   readonly pauses: readonly number[];
 }
 
-/** How a request can be sent: as usual, or with something between its effect and its reply. */
+/**
+ * How a request is scheduled: normally, with its reply or commit delayed, with its task killed, or with its reply lost.
+ */
 export type ChoiceVariant = 'plain' | 'lateReply' | 'lateCommit' | 'kill' | 'loseReply';
 
 /** What a choice of the schedule does. */
@@ -37,19 +39,24 @@ export type ScheduleAction =
   | { readonly kind: 'pause'; readonly operation: TaskOperation; readonly ms: number }
   | { readonly kind: 'fire'; readonly timer: TaskTimer };
 
-/** Something that can happen next. */
+/** An action that the scheduler can choose next, with its cost. */
 export interface Candidate {
   readonly action: ScheduleAction;
-  /** A preemption takes the turn from a task that could go on. */
+  /** How many preemptions this choice costs. A preemption switches away from a task that could continue. */
   readonly preemptions: number;
   readonly isFailure: boolean;
-  /** Whether nothing could overtake this late reply or commit. It has a number anyway, as connections differ between schedules. */
-  readonly isMoot?: boolean;
-  /** If there is one, the candidate only decides that its task goes on with this loop, instead of letting the others go first. */
+  /**
+   * True for a late reply or commit that no other step could overtake. It still gets an index, so that indices stay
+   * stable although connections differ between schedules.
+   */
+  readonly isRedundant?: boolean;
+  /**
+   * If set, this candidate only decides that its task keeps running this loop, instead of yielding to the other tasks.
+   */
   readonly loop?: Loop;
 }
 
-/** A choice that was made. */
+/** One choice in a schedule: the candidates, and the index of the chosen candidate. */
 export interface Decision {
   readonly candidates: readonly Candidate[];
   readonly taken: number;
@@ -57,21 +64,21 @@ export interface Decision {
 
 /** The state of a schedule between two steps. */
 export interface Situation {
-  /** The tasks whose steps count, in the order of their start. */
+  /** The tasks whose steps are scheduled, in the order in which they started. */
   readonly tasks: readonly Task[];
   readonly connections: readonly HeldConnection[];
   /** The timers that may fire, the next one first. */
   readonly timers: readonly TaskTimer[];
   readonly now: number;
-  /** How much earlier than its time a timer may fire, as if the other tasks were slow. */
+  /** How much earlier than its deadline a timer may fire, which simulates that the other tasks are slow. */
   readonly earlyMaxMs: number;
-  /** The task that was let go last. */
+  /** The task that took the last step. */
   readonly last: Task | undefined;
-  /** Whether that task's reply or commit is late, so that the others go first. */
+  /** Whether the last step's reply or commit is being delayed, so that the other tasks go first. */
   readonly isLastLate: boolean;
-  /** The failures that are left. */
+  /** The failures that may still be injected. */
   readonly failures: Failures;
-  /** The tasks that may be delivered twice. */
+  /** Whether a task may run a second time, like a redelivered webhook. */
   readonly mayRedeliver: (task: Task) => boolean;
   /** The preemptions that a late reply or commit counts as. */
   readonly lateCost: number;
@@ -80,10 +87,13 @@ export interface Situation {
 
 type Step = Exclude<ScheduleAction, { kind: 'fire' }>;
 
-/** Names the first step of each task, which does nothing. */
+/** The label of each task's first step, which does nothing. */
 export const startLabel = '(start)';
 
-/** What can happen next. The first candidate continues the task that was let go last, if it can go on and doesn't only poll. */
+/**
+ * Lists the actions that can happen next. The first candidate continues the task that took the last step, unless that
+ * task is blocked or only polling.
+ */
 export function listCandidates(situation: Situation): readonly Candidate[] {
   const { tasks, last, isLastLate, format } = situation;
   const yields = (task: Task) =>
@@ -99,7 +109,7 @@ export function listCandidates(situation: Situation): readonly Candidate[] {
   const continues = leader !== undefined && rank(leader) < 0;
   const steps = lanes.flatMap((lane) => {
     const isFree = lane.task === leader || (!continues && !yields(lane.task));
-    return laneCandidates(lane.steps, isFree, lane.task === last && isLastLate);
+    return taskCandidates(lane.steps, isFree, lane.task === last && isLastLate);
   });
   const isStalled = leader === undefined || yields(leader);
   const timers = timerCandidates(situation, {
@@ -107,7 +117,7 @@ export function listCandidates(situation: Situation): readonly Candidate[] {
     isStalled,
     canGoOn: leader !== undefined,
   });
-  // Timers come first if they are free while all tasks yield.
+  // If every task is blocked or polling, timers come first.
   const timersAt = isStalled ? 0 : steps.length;
   const ownCount = continues ? (lanes[0]?.steps.length ?? 0) : 0;
   const candidates = steps.toSpliced(
@@ -120,18 +130,17 @@ export function listCandidates(situation: Situation): readonly Candidate[] {
     ...candidates,
     ...lateCandidates(steps, candidates.length, situation),
     ...failureCandidates(steps, situation),
-    ...insistingCandidates(lastsStep, candidates),
+    ...loopCandidates(lastsStep, candidates),
   ];
 }
 
 /**
- * The candidates of one task. Operations that it makes at the same time seldom depend on each other, so only the first is free,
- * and the first that would overtake a late reply.
- *
- * @param isFree - Whether it may go on without a preemption.
- * @param isLate - Whether its last request was just made late.
+ * The candidates of one task. A task's concurrent operations seldom depend on each other, so reordering them costs a
+ * preemption. Only its first operation is free, and the first that would overtake a late reply.
+ * @param isFree - Whether the task may continue without a preemption.
+ * @param isLate - Whether the reply or commit of the task's last request was just delayed.
  */
-function laneCandidates(
+function taskCandidates(
   steps: readonly Step[],
   isFree: boolean,
   isLate: boolean,
@@ -144,8 +153,11 @@ function laneCandidates(
   });
 }
 
-/** The candidate to go on with a loop, if this step of the task that went last has lost its turn to polling. */
-function insistingCandidates(
+/**
+ * The candidate that lets the last task continue its loop, if the task had to yield because the loop looked like
+ * polling.
+ */
+function loopCandidates(
   step: Step | undefined,
   [first]: readonly Candidate[],
 ): readonly Candidate[] {
@@ -154,7 +166,10 @@ function insistingCandidates(
   return loop?.state === 'yields' ? [{ ...candidate(step, 0), loop }] : [];
 }
 
-/** Whether the only request may wake a listener, a blocked request or a handler, which could then overtake its reply. */
+/**
+ * Whether the only possible request may wake a listener, a blocked request or an HTTP handler, which could then
+ * overtake the request's reply.
+ */
 function mayWakeOthers([first]: readonly Candidate[], situation: Situation): boolean {
   if (first?.action.kind !== 'send') return false;
   const { protocol } = first.action.connection;
@@ -193,12 +208,15 @@ function stepsOf(task: Task, connections: readonly HeldConnection[]): readonly S
     const kind = state === 'queued' ? 'send' : state === 'uncommitted' ? 'commit' : 'reply';
     traffic.push({ kind, operation, connection, request, variant: 'plain', madeAt });
   }
-  // Which connection of a pool a request gets, and how soon, differs from one schedule to the next.
+  // Sort by creation time, not by connection: a pool assigns connections differently in each schedule.
   traffic.sort((a, b) => a.madeAt - b.madeAt || a.operation.label.localeCompare(b.operation.label));
   return [...steps, ...traffic];
 }
 
-/** Timers that are due, or else the next one if nothing else can go on or if the others may be slow. */
+/**
+ * The timers that may fire: those that are due, or else the next timer, if all tasks are blocked or the timer is near
+ * enough to fire early.
+ */
 function timerCandidates(
   situation: Situation,
   { continues, isStalled, canGoOn }: Record<'continues' | 'isStalled' | 'canGoOn', boolean>,
@@ -210,19 +228,22 @@ function timerCandidates(
   const [next] = timers;
   if (next === undefined) return [];
   if (!canGoOn) return [fire(next, 0)];
-  // A task that spins may be waiting for one that sleeps.
+  // A polling task may be waiting for a task that sleeps, so wake the sleeper at no cost.
   const isAwaited = isStalled && !situation.isLastLate && !next.task.isPolling;
   if (isAwaited && next.owner !== 'driver') return [fire(next, 0)];
   return isSoon(next, situation) ? [fire(next, isStalled ? 0 : 1)] : [];
 }
 
-/** Whether a timer may fire before the other tasks have come to rest. */
+/** Whether a timer may fire while other tasks can still take steps. */
 function isSoon({ dueAt, owner, node }: TaskTimer, { now, earlyMaxMs }: Situation): boolean {
   const mayBeEarly = owner === 'user' || (owner === 'library' && node.hasRef);
   return mayBeEarly && dueAt - now <= earlyMaxMs;
 }
 
-/** A late reply or commit uses up the preemptions, so these variants add to the schedules and don't multiply them. */
+/**
+ * The variants of each request with a late reply or a late commit. They cost `lateCost` preemptions, so they add to the
+ * number of schedules instead of multiplying it.
+ */
 function lateCandidates(
   steps: readonly Candidate[],
   candidateCount: number,
@@ -232,7 +253,7 @@ function lateCandidates(
   if (connections.length === 0) return [];
   const hasChoice = candidateCount > 1 || timers.some((timer) => isSoon(timer, situation));
   if (!hasChoice && !format.numbersLoneVariants) return [];
-  const isMoot = !hasChoice && !mayWakeOthers(steps, situation);
+  const isRedundant = !hasChoice && !mayWakeOthers(steps, situation);
   return steps.flatMap(({ action, preemptions }) => {
     if (action.kind !== 'send') return [];
     const { session } = action.connection;
@@ -240,7 +261,7 @@ function lateCandidates(
     const variants: ChoiceVariant[] = commits ? ['lateCommit', 'lateReply'] : ['lateReply'];
     return variants.map((variant) => ({
       ...candidate({ ...action, variant }, preemptions + lateCost),
-      isMoot,
+      isRedundant,
     }));
   });
 }
@@ -258,15 +279,15 @@ function failureCandidates(
       const repeats = redeliveries > 0 && situation.mayRedeliver(task);
       return repeats ? [candidate({ ...action, kind: 'redeliver' }, 0, true)] : [];
     }
-    const fates: ('kill' | 'loseReply')[] = [];
-    if (kills > 0) fates.push('kill');
+    const failureKinds: ('kill' | 'loseReply')[] = [];
+    if (kills > 0) failureKinds.push('kill');
     if (lostReplies > 0 && !(action.kind === 'return' && action.operation.hasFailed)) {
-      fates.push('loseReply');
+      failureKinds.push('loseReply');
     }
-    return fates.map((fate) =>
+    return failureKinds.map((failureKind) =>
       action.kind === 'send'
-        ? candidate({ ...action, variant: fate }, preemptions, true)
-        : candidate({ kind: fate, operation: action.operation as PendingCall }, 0, true),
+        ? candidate({ ...action, variant: failureKind }, preemptions, true)
+        : candidate({ kind: failureKind, operation: action.operation as PendingCall }, 0, true),
     );
   });
   const first = steps[0]?.action;
@@ -278,7 +299,7 @@ function failureCandidates(
   ];
 }
 
-/** The task whose turn an action is. */
+/** The task that takes an action. */
 export function actingTask(action: ScheduleAction): Task {
   return action.kind === 'fire' ? action.timer.task : action.operation.task;
 }

@@ -1,8 +1,11 @@
-// Tells clients from data, for `wrap`.
+// Heuristics by which `wrap` distinguishes clients, whose methods become steps, from plain data.
 import { types } from 'node:util';
 import { currentFormat } from './schedule-format.ts';
 
-/** Data with methods, which no client is. Found by tag, because Jest gives tests globals of their own. */
+/**
+ * The built-in types that have methods but aren't clients. They are recognized by their string tag, because
+ * `instanceof` fails across Jest's contexts.
+ */
 const dataTags = new Set(
   [
     ...[
@@ -39,14 +42,17 @@ export function isClient(value: unknown): value is object {
   return hasMethods(value) || (isPlain(value) && hasNestedMethods(value));
 }
 
-/** Whether a value is an object with fields of the user's: no function, no list, and no built-in data. */
+/**
+ * Whether a value is an object with user-defined fields, as opposed to a function, an array or a built-in type such as
+ * `Date`.
+ */
 export function hasUserFields(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false;
   if (Array.isArray(value) || ArrayBuffer.isView(value) || types.isNativeError(value)) return false;
   return !dataTags.has(Object.prototype.toString.call(value));
 }
 
-/** Every result is searched, so a large one must not be searched to its end. */
+/** The most objects that {@link hasPart} visits. It runs on every result, so it must stay cheap for large results. */
 const searchedMax = 200;
 
 /** Whether a value or one of its parts passes a test. It searches breadth-first, and calls no getter. */
@@ -78,7 +84,7 @@ export function hasAsyncMethods(value: object): boolean {
   );
 }
 
-/** Such as `{ users: { find() { … } } }`. */
+/** Whether a field holds a plain object with methods, as in `{ users: { find() { … } } }`. */
 function hasNestedMethods(value: object): boolean {
   return Object.values(value).some(
     (part) => hasProperties(part) && isPlain(part) && hasMethods(part),
@@ -98,7 +104,7 @@ export function hasMethods(value: object): boolean {
 /** The names of an object's methods, inherited ones included. A name repeats if its method is overridden. */
 export function* methodsOf(value: object): Generator<string> {
   let part: object | null = value;
-  // The last prototype belongs to every object.
+  // Stop before `Object.prototype`, whose methods every object has.
   while (part !== null && (part === value || Object.getPrototypeOf(part) !== null)) {
     for (const name of Object.getOwnPropertyNames(part)) {
       const property = Object.getOwnPropertyDescriptor(part, name);
@@ -123,7 +129,7 @@ export interface Spy {
   readonly getMockImplementation?: () => object | undefined;
 }
 
-/** Whether the name and the code of a function say nothing about what it does. */
+/** Whether a function is a mock, such as `vi.fn()`, whose name and source code say nothing about what it does. */
 export function isSpy(value: object): value is Spy {
   return Reflect.get(value, 'mock') !== undefined && currentFormat().schedulesSpies;
 }

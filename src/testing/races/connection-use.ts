@@ -9,20 +9,29 @@ const servedChannel = 'http.server.request.start';
 
 interface ServerUse {
   readonly protocol: string;
-  /** The names of the tasks that have sent it a request. */
+  /** The names of the tasks that have sent a request to this server. */
   readonly users: Set<string>;
   /** The most connections that one schedule has used. */
   connectionsMax: number;
 }
 
-/** Finds, in the schedules of a search, the orders that its connections and servers rule out. */
+/**
+ * Watches how tasks use connections, and reports the interleavings that a search couldn't try, for example because a
+ * pool was too small.
+ */
 export class ConnectionUse {
   readonly #uses = new Map<Server, ServerUse>();
-  /** For each task that has waited in memory, the most tasks that were running then. */
+  /**
+   * For each task that has waited for something in memory, such as a full pool: the most tasks that were running at
+   * that time.
+   */
   readonly #waiters = new Map<string, number>();
   /** The ports of the HTTP servers in this process. Undefined stands for pipes. */
   readonly #ownPorts = new Set<number | undefined>();
-  /** The ports of the HTTP servers that could have handled two requests at once, and whether all of these only read. */
+  /**
+   * The ports of the HTTP servers that could have handled two requests at once. Each maps to whether all those requests
+   * were reads.
+   */
   readonly #contested = new Map<number | undefined, boolean>();
 
   constructor() {
@@ -45,7 +54,9 @@ export class ConnectionUse {
     return onlyReads === undefined ? pools : [...pools, otherProcess(port, onlyReads)];
   }
 
-  /** Looks at a schedule that has come to rest. */
+  /**
+   * Records which tasks wait in memory and which requests compete, at a point where all tasks wait for the scheduler.
+   */
   noteChoice({ tasks, connections, timers }: Situation, candidates: readonly Candidate[]): void {
     if (connections.length === 0) return;
     const running = tasks.filter(({ state }) => state === 'running');
@@ -58,7 +69,7 @@ export class ConnectionUse {
       if (isAtStep) continue;
       this.#waiters.set(task.name, Math.max(running.length, this.#waiters.get(task.name) ?? 0));
     }
-    this.#findRivals(candidates);
+    this.#findCompetingRequests(candidates);
   }
 
   /** Counts the connections that a schedule has used. */
@@ -83,15 +94,15 @@ export class ConnectionUse {
     }
   }
 
-  #findRivals(candidates: readonly Candidate[]): void {
+  #findCompetingRequests(candidates: readonly Candidate[]): void {
     const sends = candidates.flatMap(({ action }) =>
       action.kind === 'send' && action.connection.protocol.name === 'HTTP' ? action : [],
     );
     for (const { connection, operation } of sends) {
-      const hasRival = sends.some(
+      const hasCompetitor = sends.some(
         (other) => other.connection !== connection && other.connection.server === connection.server,
       );
-      if (!hasRival) continue;
+      if (!hasCompetitor) continue;
       const port = connection.socket.remotePort;
       const isRead = operation.access?.isRead === true;
       this.#contested.set(port, isRead && (this.#contested.get(port) ?? true));

@@ -11,52 +11,55 @@ import { RequestTimeout } from './request-timeout.ts';
 import { currentFormat } from './schedule-format.ts';
 import { currentHost, runIn, type TaskOperation, type Task } from './task.ts';
 
-/** Who has written bytes to a socket. */
+/** The code that wrote some bytes to a socket. */
 export interface Origin {
-  /** The task that the context names. */
+  /** The task in whose asynchronous context the write happened, if any. */
   readonly task: Task | undefined;
   readonly place: CallSite | undefined;
-  /** Whether it is code that no task has started, and that the test doesn't wait for. */
+  /** Whether the writer is background code that no task started, such as a poller. */
   readonly isOutside?: boolean;
 }
 
-/** A request that a driver has written, and whose reply it hasn't got. */
+/** A request that a driver has written, and whose reply the driver hasn't received yet. */
 export interface PendingRequest {
   readonly wire: WireRequest;
   readonly bytes: Buffer;
   origin: Origin;
-  /** Undefined if it needn't wait for its turn. */
+  /** The request as a step of the schedule. Undefined if the request is sent at once, without being scheduled. */
   step: RequestStep | undefined;
-  /** An `uncommitted` statement has run, but the scheduler keeps its commit back. */
+  /** `uncommitted` means that the statement has run, but the scheduler is delaying its commit. */
   state: 'queued' | 'sent' | 'uncommitted' | 'answered';
   reply: readonly Buffer[];
-  /** Whether the driver gets its reply in a step of its own. */
+  /** Whether the reply is handed to the driver in a separate, later step. */
   isLate: boolean;
-  /** Whether other tasks could run between its effect and its commit. */
+  /** Whether other tasks could run between the statement's effect and its commit. */
   wasUncommitted?: boolean;
-  /** Set when it is sent as a step. */
+  /** Ties the server's timeout for the request to the tasks' clock. Set when a scheduled request is sent. */
   timeout?: RequestTimeout;
-  /** The real time until its reply. */
+  /** How long the server took to reply, by the real clock. */
   durationMs?: number;
-  /** Whether the server is known to hold it. */
+  /** Whether the server is known to be blocking the request, for example on a lock. */
   isBlocked?: boolean;
 }
 
-/** A request or a notification as a step. */
+/** A step of a schedule that sends a request or delivers a notification. */
 export interface RequestStep extends TaskOperation {
-  /** The number of choices before it was made. */
+  /** The number of choices that the schedule had made when this step became possible. */
   readonly madeAt: number;
 }
 
-/** The connections to one server. */
+/** The state that all connections to one server share. */
 export interface Server {
-  /** Its host and port, or its path. Empty if it is unknown. */
+  /** The server's host and port, or its socket path. Empty if unknown. */
   address: string;
-  /** Whether it is an HTTP server in this process, and so has the tasks' clock. */
+  /** Whether this is an HTTP server in the test's process, which therefore sees the tasks' clock. */
   isOwn: boolean;
-  /** What their sessions remember together. */
+  /** Protocol-specific data that all sessions with this server share, such as its schema. */
   shared?: unknown;
-  /** The time that has passed for the tasks, but not yet for the server's data. */
+  /**
+   * How far the tasks' clock has advanced without the server's data being aged to match, as by shortening the lifetimes
+   * of keys.
+   */
   lagMs: number;
   /** Counts the answered requests, each of which may have released a lock. */
   version: number;
@@ -64,46 +67,52 @@ export interface Server {
 
 /** What all connections of a search have in common. */
 export interface WireState {
-  /** The protocols in which a step since the last look may have sent a notification. */
+  /** The protocols in which a step may have triggered a notification since notifications were last collected. */
   readonly mayHaveNotified: Set<WireProtocol>;
   /** The names of the settings that clients change in the middle of a session. */
   readonly liveSettings: Set<string | undefined>;
-  /** How far the tasks' clock is ahead of the servers', and the part of that since the last step of leftover work. */
+  /**
+   * `passedMs` is how far the tasks' clock is ahead of the servers' clocks. `idleMs` is the part of it that leftover
+   * timers have skipped since the last request.
+   */
   readonly clock: () => { passedMs: number; idleMs: number };
 }
 
-/** What a connection needs of its surroundings. */
+/** What a {@link HeldConnection} needs from the `Sockets` that created it. */
 export interface ConnectionOwner {
   readonly activity: Activity;
   readonly wireState: WireState;
   /** Whether the connection was opened during the search. */
   readonly isNew: boolean;
-  /** @param id - How the server names itself, once that is known. */
+  /** @param id - The id that the server reports for itself, once it is known. */
   readonly findServer: (id: string | undefined) => Server;
-  /** The connection speaks another protocol from now on. */
+  /** Called when the connection switches to another protocol, such as WebSocket. */
   readonly upgrade: () => void;
 }
 
 const noBytes = Buffer.alloc(0);
-/** A killed task that is refused this often doesn't stop trying. */
+/** A killed task that has this many requests refused is assumed to retry forever. */
 const refusalsMax = 1000;
 const refusalCounts = new WeakMap<Task, number>();
 
-/** Stands between a driver and its server. It holds the driver's requests, and lets them go first in, first out. */
+/**
+ * A proxy between a database driver or HTTP client and its server. It queues the driver's requests, and sends them in
+ * order when the scheduler allows.
+ */
 export class HeldConnection {
   readonly socket: Socket;
   readonly protocol: WireProtocol;
   readonly session: Session;
   readonly queue: PendingRequest[] = [];
-  /** Notifications that the driver hasn't got. */
+  /** Notifications from the server that haven't been passed to the driver yet. */
   readonly notifications: { readonly step: RequestStep; readonly message: Buffer }[] = [];
   /** The task that has sent the last request. */
   user: Task | undefined;
-  /** The number of bytes that have arrived. */
+  /** The number of bytes received from the server so far. */
   inputLength = 0;
-  /** Whether a request of the driver or of the scheduler is on its way. */
+  /** Whether a request of the driver or of the scheduler is in flight. */
   isBusy = false;
-  /** Whether its writing side is closed. */
+  /** Whether the socket's writing side is closed. */
   isClosing = false;
   readonly #owner: ConnectionOwner;
   readonly #raw: RawSocket;
@@ -116,7 +125,7 @@ export class HeldConnection {
   #lastWriter: Task | undefined;
   #input: Buffer = noBytes;
   #awaited: { readonly take: (message: Buffer | undefined) => void } | undefined;
-  /** What has arrived after a reply that the driver hasn't got. */
+  /** Server messages that must wait until an earlier reply has been passed to the driver. */
   readonly #behind: Buffer[] = [];
   #hasEnded = false;
   #finish: (() => void) | undefined;
@@ -141,7 +150,7 @@ export class HeldConnection {
 
   get server(): Server {
     const { serverId: id } = this.session;
-    // A socket tells its address only once it has connected.
+    // Don't cache the server yet: a socket has no remote address until it has connected.
     if (this.socket.connecting) return this.#owner.findServer(id);
     if (this.#server === undefined || this.#server.id !== id) {
       this.#server = { id, state: this.#owner.findServer(id) };
@@ -149,13 +158,19 @@ export class HeldConnection {
     return this.#server.state;
   }
 
-  /** The request that the schedule may move on now. */
+  /**
+   * The request that the scheduler can advance now: the first in the queue, if it is a step and no request is in
+   * flight.
+   */
   get ready(): PendingRequest | undefined {
     const [first] = this.queue;
     return this.isBusy || first?.step === undefined ? undefined : first;
   }
 
-  /** Whether the scheduler may use it for a question. So it needs no connection, and no password, of its own. */
+  /**
+   * Whether the scheduler may borrow this connection for its own queries. Borrowing spares it a connection and a
+   * password of its own.
+   */
   get isIdle(): boolean {
     return (
       !this.isBusy && this.session.isLendable === true && !this.socket.destroyed && !this.isClosing
@@ -174,7 +189,7 @@ export class HeldConnection {
     this.pump();
   }
 
-  /** Closes the writing side once the held requests have gone. */
+  /** Closes the writing side once all queued requests have been sent. */
   end(finish: () => void): void {
     this.#finish = finish;
     this.pump();
@@ -202,18 +217,19 @@ export class HeldConnection {
     this.pump();
   }
 
-  /** Moves on whatever is no step. */
+  /** Does everything that needs no choice by the scheduler, such as sending requests that aren't steps. */
   pump(): void {
     this.#parse();
     const [first] = this.queue;
-    // A server forgets a request for data when its connection closes, with all requests behind it.
+    // A blocking read, such as BLPOP, mustn't delay a close: the server drops that request, and all behind it, when the
+    // connection closes.
     const mayWait =
       first?.isBlocked === true || (first?.step === undefined && this.queue.length === 1);
     if (this.#awaited !== undefined && first?.wire.waitsFor === 'data' && mayWait) this.#close();
     if (this.isBusy) return;
     const isHolding = currentHost()?.isRunning === true;
     if (!isHolding && this.notifications.length > 0) this.notify();
-    if (first === undefined || first.state === 'queued') this.#handRest();
+    if (first === undefined || first.state === 'queued') this.#passRestToDriver();
     if (first === undefined) {
       this.#close();
     } else if (isFenced(first)) {
@@ -254,7 +270,7 @@ export class HeldConnection {
     });
   }
 
-  /** Makes a killed task get an error instead of the reply that is held for it. */
+  /** Discards the reply that is being held for a killed task, so that the task gets an error instead. */
   withdrawReply(): void {
     const [request] = this.queue;
     if (request?.step?.task.state !== 'killed' || request.state === 'sent') return;
@@ -265,11 +281,15 @@ export class HeldConnection {
 
   /** Hands the driver the notifications that have arrived. */
   notify(): void {
-    for (const { step, message } of this.notifications.splice(0)) this.#hand(step.task, message);
-    if (this.queue.length === 0 && !this.isBusy) this.#handRest();
+    for (const { step, message } of this.notifications.splice(0))
+      this.#passToDriver(step.task, message);
+    if (this.queue.length === 0 && !this.isBusy) this.#passRestToDriver();
   }
 
-  /** Lets an unfinished reply end with what has arrived, so that the rest follows as a stream. False if it can't. */
+  /**
+   * Treats a partly received reply as complete, and its remainder as a stream. Returns false if the protocol can't do
+   * that.
+   */
   startStream(): boolean {
     if (this.#awaited === undefined || !currentFormat().schedulesStreams) return false;
     if (this.session.startStream?.(this.#input) !== true) return false;
@@ -277,7 +297,7 @@ export class HeldConnection {
     return true;
   }
 
-  /** Keeps the driver's requests back while the scheduler uses the connection. */
+  /** Lets the scheduler use the connection, and holds back the driver's requests meanwhile. */
   async borrow<Value>(use: () => Promise<Value>, then?: () => void): Promise<Value | undefined> {
     this.isBusy = true;
     try {
@@ -293,7 +313,10 @@ export class HeldConnection {
     }
   }
 
-  /** Lets the server's data age by the time that has passed for the tasks. The connection must be borrowed. */
+  /**
+   * Ages the server's data, such as the lifetimes of keys, by the time that has passed for the tasks. Call it inside
+   * {@link borrow}.
+   */
   async catchUp(): Promise<void> {
     const { server, session } = this;
     const { lagMs } = server;
@@ -302,7 +325,7 @@ export class HeldConnection {
     await session.passTime?.(lagMs);
   }
 
-  /** Breaks the connection, as a network does. The driver reacts as the task. */
+  /** Resets the connection, like a network failure. The driver's error handlers run in the context of `task`. */
   break(task: Task): void {
     const { socket } = this;
     const emit = socket.emit.bind(socket) as (...args: unknown[]) => boolean;
@@ -318,7 +341,7 @@ export class HeldConnection {
     runIn({ task }, () => socket.destroy(connectionReset()));
   }
 
-  /** Leaves the socket to its driver. */
+  /** Stops intercepting the socket, and passes all buffered input to the driver. */
   release(): void {
     this.#isReleased = true;
     this.#raw.restore();
@@ -326,7 +349,7 @@ export class HeldConnection {
     const rest = Buffer.concat([...this.#behind.splice(0), this.#input]);
     const replied = this.queue.splice(0).flatMap(({ reply }) => reply);
     this.#input = noBytes;
-    if (!this.socket.destroyed) this.#hand(undefined, Buffer.concat([...replied, rest]));
+    if (!this.socket.destroyed) this.#passToDriver(undefined, Buffer.concat([...replied, rest]));
   }
 
   #parse(): void {
@@ -339,7 +362,7 @@ export class HeldConnection {
         }
         return;
       }
-      // The introduction tells which statements are prepared.
+      // Wait for the session's `introduce` to finish: parsing needs to know which statements are already prepared.
       if (this.isBusy && this.queue.length === 0) return;
       this.#unparsed.shift();
       this.#output = appended(this.#output, next.bytes);
@@ -360,7 +383,10 @@ export class HeldConnection {
     if (wire.kind === 'step' && origin.isOutside === true) currentHost()?.noteOutsider(wire.label);
   }
 
-  /** The settings with which a driver opens a connection are no steps: only some schedules would have them. */
+  /**
+   * Whether a request is a step. The settings that a driver sends when it opens a connection aren't, because only some
+   * schedules open a connection.
+   */
   #isStep({ kind, setting }: WireRequest): boolean {
     const { liveSettings } = this.#owner.wireState;
     this.#isOpening &&= kind !== 'step';
@@ -432,12 +458,15 @@ export class HeldConnection {
       request: contentOf(request.bytes),
       reply: reply.map(contentOf).join(''),
     });
-    this.#hand(step?.task ?? origin.task, Buffer.concat(reply));
+    this.#passToDriver(step?.task ?? origin.task, Buffer.concat(reply));
     if (wire.isUpgrade === true) this.#owner.upgrade();
     else this.pump();
   }
 
-  /** A killed task is fenced off, not frozen: it can return its connections to their pool, but changes nothing. */
+  /**
+   * Answers a killed task's request with an error. The task keeps running, so it can return its connections to their
+   * pool, but it can't change any data.
+   */
   #refuse(request: PendingRequest): void {
     const task = request.origin.task as Task;
     const count = (refusalCounts.get(task) ?? 0) + 1;
@@ -450,7 +479,8 @@ export class HeldConnection {
     } else {
       request.state = 'answered';
       request.reply = request.wire.isLast === undefined ? [] : [refusal];
-      // No driver expects a reply while it is still writing, nor before its promises have run.
+      // Deliver the error in a later turn: a driver doesn't expect a reply while it is still writing, or before its
+      // promises have run.
       void this.borrow(
         () => setImmediate(),
         () => this.#deliver(request),
@@ -480,7 +510,7 @@ export class HeldConnection {
 
   #take(message: Buffer): void {
     const label = this.session.notificationText?.(message);
-    // A part of a stream can't overtake its head.
+    // A chunk of a streamed response must not overtake the response's head.
     const isInOrder = (this.queue[0]?.state ?? 'queued') === 'queued' && this.#behind.length === 0;
     const isStream = this.session.startStream !== undefined;
     if (label === undefined || (isStream && (!isInOrder || !currentFormat().schedulesStreams))) {
@@ -490,19 +520,22 @@ export class HeldConnection {
     }
     const task = this.user?.host === currentHost() ? this.user : undefined;
     const step = stepOf({ label }, { task, place: undefined });
-    if (step === undefined) this.#hand(undefined, message);
+    if (step === undefined) this.#passToDriver(undefined, message);
     else if (step.task.state !== 'killed') this.notifications.push({ step, message });
   }
 
-  /** Hands over what no request has asked for: an error, a stream, or the end. */
-  #handRest(): void {
-    if (this.#behind.length > 0) this.#hand(this.user, Buffer.concat(this.#behind.splice(0)));
+  /**
+   * Passes the driver any input that doesn't answer a request: an error, a part of a stream, or the end of the stream.
+   */
+  #passRestToDriver(): void {
+    if (this.#behind.length > 0)
+      this.#passToDriver(this.user, Buffer.concat(this.#behind.splice(0)));
     const isAtEnd = this.#hasEnded && this.notifications.length === 0;
-    if (isAtEnd && !this.socket.readableEnded) this.#hand(this.user, null);
+    if (isAtEnd && !this.socket.readableEnded) this.#passToDriver(this.user, null);
   }
 
-  /** The driver's callbacks run as the task that has asked. */
-  #hand(task: Task | undefined, bytes: Buffer | null): void {
+  /** Passes bytes to the driver. The driver's callbacks run in the context of `task`. */
+  #passToDriver(task: Task | undefined, bytes: Buffer | null): void {
     if (bytes?.length === 0 || this.socket.destroyed) return;
     try {
       runIn(task && { task }, () => this.#raw.give(bytes));
@@ -528,7 +561,10 @@ function isFenced({ state, origin: { task }, wire }: PendingRequest): boolean {
   return isKilled && state === 'queued' && !isHarmless(wire);
 }
 
-/** A killed task's setting is undone afterward. An error for it would keep a `finally` from returning the connection. */
+/**
+ * Whether a killed task may still send this request. Settings are allowed and undone later, because refusing them could
+ * keep a `finally` block from returning the connection.
+ */
 function isHarmless({ kind, isRollback }: WireRequest): boolean {
   return kind === 'upkeep' || kind === 'setting' || isRollback === true;
 }

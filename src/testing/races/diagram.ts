@@ -7,21 +7,21 @@ import { brief } from './wire/wire-protocol.ts';
 import type { ScheduleEvent } from './schedule.ts';
 import type { Task, TaskOperation } from './task.ts';
 
-/** The width that a diagram should have, without its lines of code. */
+/** The target width of a diagram, not counting the source locations on its right. */
 const columns = 96;
 const labelMin = 16;
-/** A longer statement is cut off, and so is a longer condition. */
+/** The most lines for a statement in a diagram. A long statement's WHERE clause gets this many lines of its own. */
 const linesMax = 3;
-/** A longer diagram loses its middle. */
+/** The most lines of a diagram. A longer diagram is cut in the middle. */
 const shownMax = 200;
 
 /** One row of the diagram: what happened in which lane, and where the code is that did it. */
 interface Row {
-  /** Undefined if it concerns all lanes. */
+  /** The name of the task. Undefined for a row that spans all tasks, such as a pause. */
   readonly lane: string | undefined;
   readonly text: string;
   readonly result: string;
-  /** Empty unless the schedule uses several servers. */
+  /** The name of the server. Empty unless the schedule uses several servers. */
   readonly server: string;
   readonly place: string;
 }
@@ -37,7 +37,8 @@ export interface Diagram {
 /**
  * Lists what happened in a schedule.
  *
- * An operation whose result came at once has one row. Otherwise, another one says when its caller went on.
+ * An operation has one row if its result came at once. Otherwise a second row shows when its caller received the
+ * result.
  */
 export function diagramOf(events: readonly ScheduleEvent[]): Diagram {
   const tasks = [...new Set(events.map(taskOf))].sort((one, other) => one.index - other.index);
@@ -106,7 +107,7 @@ export function diagramText({ lanes, rows: all }: Diagram): string {
   return [`     ${line((lane) => lane)}`.trimEnd(), ...shown].join('\n');
 }
 
-/** The lines of a row. Those after the first are indented under it. */
+/** Wraps a row's text and result to a width. All lines but the first are indented. */
 function linesOf({ text, result }: Row, width: number): readonly string[] {
   const cut = (part: string, countMax: number) => {
     const all = wrap(part, width - 2);
@@ -142,7 +143,7 @@ function operationOf(event: ScheduleEvent | undefined): TaskOperation | undefine
   return event !== undefined && 'operation' in event ? event.operation : undefined;
 }
 
-/** Undefined if the event needs no row. */
+/** The text of an event's row in the diagram. Undefined if the event needs no row. */
 function textOf(event: ScheduleEvent, before: ScheduleEvent | undefined): string | undefined {
   const { event: dot, bad, restart, headLeft, everywhere } = glyphs;
   const operation = operationOf(event);

@@ -7,14 +7,14 @@ import { callSiteText } from './call-sites.ts';
 import { notRepeatable, type SearchNote } from './notes.ts';
 import { HangError, type ScheduleEvent } from './schedule.ts';
 
-/** How far a search came. */
+/** How much a search has covered. */
 export interface SearchExtent {
   readonly schedules: number;
-  /** How many of them were random. */
+  /** How many of the schedules were random. */
   readonly randomCount: number;
-  /** Undefined if they could add nothing worth a mention. */
+  /** How many runs with overlapping requests were taken and wanted. Undefined if the test uses no sockets. */
   readonly freeRuns: { readonly count: number; readonly wanted: number } | undefined;
-  /** How to give the search more time, after "To try more,". */
+  /** Tells the user how to give the search more time. It completes the sentence "To try more, …". */
   readonly timeFix: string;
   readonly seconds: number;
   readonly endedBy: InterleavingResult['endedBy'];
@@ -23,7 +23,7 @@ export interface SearchExtent {
   readonly notes: readonly SearchNote[];
 }
 
-/** Puts into words how far a search came. */
+/** Builds the result of a search that found no failure, with a summary of what it covered. */
 export function interleavingResult(extent: SearchExtent): InterleavingResult {
   const { schedules, seconds, endedBy, notes } = extent;
   const isComplete = endedBy === 'all schedules' && notes.every(({ kind }) => kind === 'remark');
@@ -66,7 +66,7 @@ function whyText({ endedBy, randomCount, notes, timeFix }: SearchExtent): string
   const gaps = notes.flatMap(({ kind, why }) => (kind === 'remark' ? [] : why));
   const reasons = `because ${[...ends[endedBy], ...gaps].join(', and ')}`;
   if (endedBy !== 'time') return reasons;
-  // A search that can't repeat its beginnings isn't complete after any time.
+  // If the same choices lead to different steps, more time won't make the search complete.
   const isEndless = notes.includes(notRepeatable);
   return `${reasons}. ${isEndless ? 'Seed its random delays, and reset its data' : `To try more, ${timeFix}`}`;
 }
@@ -77,7 +77,10 @@ export interface Race {
   readonly events: readonly ScheduleEvent[];
   readonly failures: Failures;
   readonly notes: readonly SearchNote[];
-  /** Undefined if the test passed when the schedule was repeated. */
+  /**
+   * The value of the option `schedule` that repeats the failure. Undefined if the test passed when the schedule was
+   * repeated.
+   */
   readonly schedule: readonly number[] | 'free run' | undefined;
 }
 
@@ -90,7 +93,7 @@ export function raceText(
   if (events.length === 0) return why;
   const diagram = diagramOf(events);
   const { lanes, rows } = diagram;
-  // The diagram lacks whatever wasn't scheduled.
+  // Show the notes on unscheduled operations, because the diagram doesn't have those operations.
   const gaps = notes.flatMap(({ kind, text, caption }) =>
     kind === 'remark' ? (caption ?? []) : text,
   );
@@ -118,7 +121,7 @@ export function raceText(
       lanes,
       steps: rows.map(({ lane, text, result, server, place }) => {
         const says = result === '' ? text : `${text} → ${result}`;
-        // The sign of a row says less without its lane.
+        // In a caption, replace the row's leading symbol with the name of its task.
         const caption = [lane, says.replace(/^\W+ /, '')].filter(Boolean).join(': ');
         return { lane, says, caption, details: [server, place].filter((part) => part !== '') };
       }),

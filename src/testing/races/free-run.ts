@@ -6,26 +6,26 @@ import { effectOf, mayConflict } from './search.ts';
 import { randomInteger } from '../../base/random.ts';
 import { runIn, type TaskOperation } from './task.ts';
 
-/** What a free run needs of its schedule. */
+/** What a {@link FreeRun} needs from the `Schedule` that hosts it. */
 export interface FreeRunHost {
   readonly activity: Activity;
-  /** The rows of its diagram. */
+  /** Collects the events for the run's diagram. */
   readonly events: { push(action: ScheduleAction): void };
-  /** Undefined while nothing may go on. */
+  /** The current state of the schedule. Undefined while no step may be taken, as after the tasks have ended. */
   readonly situation: () => Situation | undefined;
-  /** Lets something happen, without waiting for anything. */
+  /** Starts an action without waiting for it to finish. */
   readonly take: (action: ScheduleAction) => void;
 }
 
-/** A task takes some steps alone. Then all tasks take their steps at the same time. */
+/** A plan for a free run: one task takes `stepCount` steps alone, and then all tasks take their steps together. */
 export interface HeadStart {
   readonly taskIndex: number;
   readonly stepCount: number;
 }
 
 /**
- * The head starts that bring each step of a task together with each step of another, the shortest first. The code after
- * these steps then overlaps, and so races across an `await` that is no step.
+ * Lists the head starts that line up each step of one task with each step of another, shortest first. The code after
+ * those steps then overlaps, which exposes races across an `await` that isn't a step.
  */
 export function listHeadStarts(actions: readonly ScheduleAction[]): readonly HeadStart[] {
   const byTask = Map.groupBy(actions, (action) => actingTask(action).index);
@@ -35,11 +35,20 @@ export function listHeadStarts(actions: readonly ScheduleAction[]): readonly Hea
     .sort((one, other) => one.stepCount - other.stepCount);
 }
 
-/** How early the timers of a run with a head start may fire in all, as if the other tasks were slow. */
+/**
+ * The total time by which timers may fire early in a run with a head start, which simulates that the other tasks are
+ * slow.
+ */
 const earlyMaxMs = 1000;
-/** One in so many free runs releases conflicting requests together. The others hold nothing, like a bare `Promise.all`. */
+/**
+ * One in this many free runs holds conflicting requests back and releases them together. The other runs delay nothing,
+ * like a bare `Promise.all`.
+ */
 const togetherEvery = 5;
-/** After so many steps, a task may be spinning, which hides that the others wait for their timers. */
+/**
+ * After this many steps, a free run stops releasing steps at once: a task may be spinning, which keeps the other tasks'
+ * timers from firing.
+ */
 const unheldStepsMax = 2000;
 
 /**
@@ -48,11 +57,14 @@ const unheldStepsMax = 2000;
  * Real time passes for the tasks. When all of them wait, their clock also jumps to the next timer, unless the run sleeps for real.
  */
 export class FreeRun {
-  /** Otherwise, it releases conflicting requests together. */
+  /**
+   * If true, each step is released as soon as it is possible. If false, conflicting requests are held back and released
+   * together.
+   */
   readonly #holdsNothing: boolean;
   readonly #known: readonly TaskOperation[];
   readonly #sleepsUntil: number;
-  /** The requests that have been sent, and whose replies have no row yet. */
+  /** The requests that have been sent, and whose replies aren't in the diagram yet. */
   readonly #inFlight = new Set<Extract<ScheduleAction, { variant: unknown }>>();
   readonly #headStart: HeadStart | undefined;
   #roundCount = 0;
@@ -64,9 +76,9 @@ export class FreeRun {
   #alarm: { readonly at: number; readonly timeout: NodeJS.Timeout } | undefined;
 
   /**
-   * @param index - Counts the free runs of a search.
-   * @param known - The operations of an earlier schedule, which tell what conflicts with what.
-   * @param sleepsUntil - Until when it sleeps for real, by the real clock.
+   * @param index - The index of this run among the search's free runs.
+   * @param known - The operations of an earlier schedule, used to predict which requests conflict.
+   * @param sleepsUntil - Until this real time, the run really waits for timers instead of skipping ahead.
    */
   constructor(
     index: number,
@@ -97,7 +109,10 @@ export class FreeRun {
     this.#alarm = undefined;
   }
 
-  /** Waits for real if a timer is next, until it is due or something happens. False if there is no need or no time. */
+  /**
+   * If the next action is a timer, really sleeps until it is due or something else happens. Returns false if there is
+   * no need or no time to sleep.
+   */
   async sleepBefore([first]: readonly Candidate[]): Promise<boolean> {
     if (first?.action.kind !== 'fire') return false;
     const ms = first.action.timer.dueAt - (this.#host?.situation()?.now ?? Infinity);
@@ -106,12 +121,12 @@ export class FreeRun {
     return true;
   }
 
-  /** Takes several steps at the same time, when nothing goes on by itself. */
+  /** Releases several steps together. Called when all tasks are waiting for the scheduler. */
   goOn(candidates: readonly Candidate[]): void {
     for (const step of this.#chosen(candidates)) this.#take(step);
   }
 
-  /** Something has happened. Whatever can go on then does so before the next turn of the event loop. */
+  /** Reacts to any activity by releasing the steps that it has enabled, before the next turn of the event loop. */
   readonly #onActivity = (): void => {
     if (this.#isReleasing) return;
     this.#isReleasing = true;
@@ -125,7 +140,7 @@ export class FreeRun {
     const eager = steps.filter((step) => !actingTask(step).isPolling);
     const harmless = eager.filter((step) => !this.#conflicts(effectOf(step)));
     if (harmless.length > 0) return harmless;
-    // A request that goes ahead alone brings other pairs together.
+    // Sometimes send only one request ahead, so that different pairs of requests overlap afterward.
     const random = randomInteger((this.#seed += 1));
     const at = (random >>> 2) % steps.length;
     return random % 4 === 0 ? steps.slice(at, at + 1) : [...steps.slice(at), ...steps.slice(0, at)];
@@ -146,7 +161,7 @@ export class FreeRun {
         this.#earlyMs + earlyMs(action) <= earlyMaxMs &&
         !steps.some((step) => actingTask(step) === action.timer.task),
     );
-    // A server's data must age before the next request, so with servers no timer fires beside a step.
+    // With servers, don't fire a timer together with a step: a server's data must be aged before the next request.
     const all = waking === undefined || connections.length > 0 ? steps : [waking.action, ...steps];
     const own = all.filter((step) => actingTask(step).index === taskIndex);
     const chosen = this.#roundCount < stepCount && own.length > 0 ? own : all;
@@ -170,7 +185,7 @@ export class FreeRun {
     const situation = this.#host?.situation();
     if (situation === undefined) return;
     for (const step of plainSteps(listCandidates(situation))) {
-      // It would keep the event loop from turning, or the clock from jumping to the next timer.
+      // Hold back a polling task. It would block the event loop, or keep the clock from jumping to the next timer.
       const mustWait = step.kind === 'begin' || (step.kind === 'send' && situation.timers[0]);
       if (mustWait && actingTask(step).isPolling) continue;
       this.#stepCount += 1;
@@ -180,14 +195,14 @@ export class FreeRun {
   }
 
   #take(action: ScheduleAction): void {
-    // Another task may have taken the message that this one could have received.
+    // The call may have become disabled: another task may have taken the message that it was to receive.
     if (action.kind === 'begin' && action.operation.call.isEnabled?.() === false) return;
     this.#host?.take(action);
     if (action.kind === 'send') this.#inFlight.add(action);
     this.#host?.activity.note();
   }
 
-  /** A reply that isn't late reaches its task without a step. */
+  /** Adds diagram rows for the replies that reached their tasks without a step of their own. */
   #noteReplies(): void {
     for (const sent of this.#inFlight) {
       if (sent.connection.queue.includes(sent.request)) continue;
@@ -196,7 +211,7 @@ export class FreeRun {
     }
   }
 
-  /** Fires the next timer when it is due, even if requests are on their way. */
+  /** Sets a real timeout that fires the tasks' next timer when it is due, even if requests are in flight. */
   #setAlarm({ timers, now }: Situation): void {
     const timer = timers.find(({ owner }) => owner !== 'driver');
     const at = timer && realTime() + timer.dueAt - now;
@@ -208,7 +223,7 @@ export class FreeRun {
       this.#alarm = undefined;
       const later = this.#host?.situation();
       const isDue = later?.timers.includes(timer) === true && timer.dueAt <= later.now;
-      // As in a schedule, no timeout expires because a hash or a file takes long.
+      // As in a schedule, don't fire a timer while real work such as hashing or file I/O is running.
       if (isDue && this.#host?.activity.pendingWork() === undefined)
         this.#take({ kind: 'fire', timer });
       this.#onActivity();
@@ -217,7 +232,7 @@ export class FreeRun {
   }
 }
 
-/** The steps that can be taken as they are: no timers, and nothing late. The task that has waited longest comes first. */
+/** The candidates that aren't timers, failures or late variants. The task that has waited longest comes first. */
 function plainSteps(candidates: readonly Candidate[]): readonly ScheduleAction[] {
   const steps = candidates.flatMap(({ action, loop }) => {
     const isVariant = 'variant' in action && action.variant !== 'plain';

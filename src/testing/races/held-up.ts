@@ -1,11 +1,15 @@
-// What a schedule that has come to rest keeps from happening, although it would have happened in a bare run.
+// Finds things that the scheduler holds up although they would have happened in a normal run, and words the notes about
+// them.
 import type { HeldConnection } from './connection.ts';
 import { httpProtocol } from './wire/http.ts';
 import { streamedRequest, timeoutOfDriver } from './wire/wire-notes.ts';
 import type { VirtualTime } from './timers.ts';
 import { earlyCall, type SearchNote } from './notes.ts';
 
-/** Names the requests whose start no server has got, because their end is still to be written. */
+/**
+ * Notes on HTTP requests that are only partly written. The scheduler holds a request until it is complete, so the
+ * server hasn't seen its start.
+ */
 export function unsentParts(connections: readonly HeldConnection[]): readonly SearchNote[] {
   return connections.flatMap(({ protocol, partWriter: task, socket }) =>
     protocol === httpProtocol && task?.state === 'running' && task.host.isRunning
@@ -14,7 +18,10 @@ export function unsentParts(connections: readonly HeldConnection[]): readonly Se
   );
 }
 
-/** Names the requests that the test has sent without awaiting them. One that waits for data only reacts to the tasks. */
+/**
+ * Notes on requests that the test sent before its tasks and didn't await. Blocking reads are exempt, because they only
+ * react to the tasks.
+ */
 export function earlyRequests(connections: readonly HeldConnection[]): readonly SearchNote[] {
   return connections
     .flatMap(({ queue }) => queue)
@@ -28,14 +35,14 @@ export function earlyRequests(connections: readonly HeldConnection[]): readonly 
     .map(({ wire }) => earlyCall(wire.label));
 }
 
-/** Names the tasks that have waited for a full pool for longer than their drivers allow. */
+/** Notes on tasks that have waited for a full pool for longer than their drivers allow. */
 export function overdueCheckouts(time: VirtualTime): readonly SearchNote[] {
   return time.overdue
     .filter(({ isCheckout, task }) => isCheckout && task.state === 'running')
     .map(({ task, node }) => timeoutOfDriver(task.name, node.delayMs));
 }
 
-/** Names the blocked requests that their drivers would have given up by now. */
+/** Notes on blocked requests that their drivers would have timed out by now. */
 export function overdueRequests(
   connections: readonly HeldConnection[],
   time: VirtualTime,

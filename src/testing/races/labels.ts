@@ -28,7 +28,7 @@ export function describeCall(
   return { label: [name, ...shown].join(' '), access: { target, isRead } };
 }
 
-/** The result of a call in a few words. Empty if it is nothing, or a client. */
+/** A short text for the result of a call. Empty if the result is undefined or a client. */
 export function resultText(value: unknown, hasFailed: boolean): string {
   if (hasFailed) return `error: ${types.isNativeError(value) ? value.message : valueText(value)}`;
   if (value === undefined || typeof value === 'function') return '';

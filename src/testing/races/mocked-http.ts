@@ -12,9 +12,15 @@ import { watchCalls } from './unscheduled-calls.ts';
 const sendChannels = ['undici:client:sendHeaders', 'http.client.request.start'];
 const responseChannel = 'http.client.response.finish';
 
-/** Finds the HTTP requests that a mock answers, and that no socket sees. Those of `fetch` become steps; the others are named. */
+/**
+ * Detects HTTP requests that a mock answers without a socket. Calls of a mocked `fetch` become steps. Other mocked
+ * requests get a note in the result.
+ */
 export class MockedHttp {
-  /** Whether a call turned out to be a step when it had begun already. The schedule has to run again then. */
+  /**
+   * Whether a call of `fetch` turned out to be mocked after it had already run unscheduled. The schedule must then be
+   * repeated.
+   */
   hasLearned = false;
   readonly #sockets: Sockets;
   readonly #ignoredPorts: readonly number[];
@@ -22,7 +28,7 @@ export class MockedHttp {
   #sentCount = 0;
   /** The global `fetch` of the last schedule. */
   #latest: (typeof fetch & Partial<Spy>) | undefined;
-  /** Whether the running call has come through the global variable. */
+  /** Whether the running call of `fetch` went through the global variable, and not through a saved reference. */
   #isWatched = false;
   #restore: (() => void) | undefined;
 
@@ -63,7 +69,10 @@ export class MockedHttp {
     };
   }
 
-  /** Whether the global `fetch` of the last schedule may be a mock. A proxy takes no breakpoint, so it doesn't count. */
+  /**
+   * Whether the global `fetch` of the last schedule may be a mock. Proxies don't count, because the inspector can't set
+   * a breakpoint on them.
+   */
   get isReplaced(): boolean {
     const latest = this.#latest;
     if (latest === undefined || types.isProxy(latest)) return false;
@@ -82,7 +91,8 @@ export class MockedHttp {
       if (task === undefined || this.#isWatched) return;
       const call = { task: task.name, sentCount: this.#sentCount };
       const before = countCalls();
-      // All spies have the same code, and so the same breakpoint.
+      // All spies share their code, so the breakpoint hits for any spy. Check that the call count of this one has
+      // changed.
       queueMicrotask(() => {
         if (before === undefined || before !== countCalls()) saved ??= call;
       });
@@ -90,7 +100,7 @@ export class MockedHttp {
     const end = watchCalls([this.#latest!], noteCall);
     return () => {
       end();
-      // A wrapper for monitoring passes the request on to a socket.
+      // If a request reached a socket, the function wasn't a mock but a wrapper, as monitoring tools install.
       if (saved?.sentCount === this.#sentCount) note(savedMock(saved.task));
     };
   };

@@ -23,14 +23,17 @@ const { _write, _writev, _final, push } = prototype;
 /** Where a socket connects to. */
 export interface Destination {
   readonly port: number | undefined;
-  /** That of a Unix socket or a named pipe. */
+  /** The path of a Unix socket or a named pipe. */
   readonly path: string | undefined;
 }
 
-/** Gets the traffic of all sockets, in plain text even with TLS. A handler that returns true has taken it over. */
+/**
+ * Callbacks for the traffic of all sockets, in plain text even with TLS. A handler returns true to intercept the
+ * operation, so that Node doesn't perform it.
+ */
 export interface SocketHandlers {
   readonly connect: (socket: Socket, destination: Destination) => void;
-  /** Unlike a listener, a driver can't remove it. */
+  /** Called when a socket closes. Unlike an event listener, this callback can't be removed by a driver. */
   readonly close: (socket: Socket) => void;
   readonly write: (socket: Socket, bytes: Buffer) => boolean;
   /** @param finish - Closes the writing side. */
@@ -39,9 +42,13 @@ export interface SocketHandlers {
   readonly read: (socket: Socket, bytes: Buffer | null) => boolean;
 }
 
-/** Passes the traffic of all sockets, open ones included, to the handlers. Returns a function that ends this. */
+/**
+ * Routes the traffic of all sockets, including those already open, through the handlers. Returns a function that
+ * removes the hooks.
+ */
 export function hookSockets(handlers: SocketHandlers): () => void {
-  // A mock may have replaced it. Past that, its requests would reach the real server.
+  // Read `connect` now, because a mock may have replaced it. Bypassing the mock would send its requests to the real
+  // server.
   const { connect } = prototype;
   let isHooked = true;
   const hooks: SocketMethods = {
@@ -58,7 +65,7 @@ export function hookSockets(handlers: SocketHandlers): () => void {
       if (!handlers.end(this, finish)) finish();
     },
     push(bytes, encoding) {
-      // Only a mock pushes anything else.
+      // Node pushes only buffers and null. Any other value comes from a mock.
       const isInput = bytes === null || Buffer.isBuffer(bytes);
       return (isInput && handlers.read(this, bytes)) || push.call(this, bytes, encoding);
     },
@@ -91,7 +98,7 @@ function bytesOf({ chunk, encoding }: Chunk): Buffer {
   return typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
 }
 
-/** Both ends of a socket, past the hooks. */
+/** Direct access to a socket's output and input, bypassing the hooks of {@link hookSockets}. */
 export interface RawSocket {
   /** Sends bytes to the server. Wait for one write before the next: TLS aborts the process otherwise. */
   readonly send: (bytes: Buffer) => Promise<void>;
@@ -101,7 +108,7 @@ export interface RawSocket {
 }
 
 /**
- * Opens a way past the hooks.
+ * Gives direct access to a socket, bypassing the hooks.
  *
  * @param read - Gets the input of a socket with the option `onread`, which bypasses {@link SocketHandlers.read}.
  */
@@ -136,7 +143,7 @@ export function socketSide(socket: Socket): 'client' | 'server' | 'stdio' {
   return server ? 'server' : 'client';
 }
 
-/** The socket below one that has started TLS later, or else the socket itself. */
+/** The TCP socket under a socket that was upgraded to TLS, or else the socket itself. */
 export function transportSocket(socket: Socket): Socket {
   const parent: unknown = Reflect.get(socket, '_parent');
   return parent instanceof Socket ? parent : socket;
@@ -194,19 +201,28 @@ export function resourceKind(type: string, resource: object): ResourceKind {
   return kind;
 }
 
-/** Whether a resource whose callback hasn't run is at work. A synchronous job has no callback, and a stream may be idle. */
+/**
+ * Whether an async resource whose callback hasn't run is really doing work. A synchronous crypto job has no callback,
+ * and a zlib stream may be idle.
+ */
 export function isAtWork(kind: ResourceKind, resource: object): boolean {
   const { ondone, buffer } = resource as { ondone?: unknown; buffer?: unknown };
   if (kind === 'crypto') return ondone !== undefined;
   return kind !== 'zlib' || Boolean(buffer);
 }
 
-/** Whether a function of this file may be between `setTimeout` and its caller. Other timers are Node's own. */
+/**
+ * Whether a file is one of Node's timer modules, which appear on the stack between a new timer and the code that set
+ * it.
+ */
 export function isTimerModule(file: string): boolean {
   return /^node:(?:internal\/)?(?:timers|async_hooks|abort_controller)/.test(file);
 }
 
-/** Whether a function of Node starts a job of `crypto.subtle`, which has no callback in newer versions. */
+/**
+ * Whether a stack frame is the function of Node that starts a job of `crypto.subtle`. Such a job has a promise instead
+ * of a callback.
+ */
 export function startsWebCrypto(file: string, name: string): boolean {
   return file === 'node:internal/crypto/util' && name === 'jobPromise';
 }
@@ -263,7 +279,7 @@ export function callsHooks(file: string): boolean {
   return /^node:.*(?:async|promise)_hooks/.test(file);
 }
 
-/** Keeps a new tick from running, and returns its callback. */
+/** Keeps Node from running a new `process.nextTick` callback, and returns that callback. */
 export function takeTick(resource: object): () => void {
   const tick = resource as { callback: (...args: unknown[]) => void; args?: unknown[] };
   const { callback, args = [] } = tick;
@@ -271,7 +287,10 @@ export function takeTick(resource: object): () => void {
   return () => callback(...args);
 }
 
-/** Keeps a new immediate from running. Returns its callback, and a test of whether `clearImmediate` has got it since. */
+/**
+ * Keeps Node from running a new immediate. Returns its callback, and a function that says whether `clearImmediate` has
+ * since been called on it.
+ */
 export function takeImmediate(resource: object): {
   readonly run: () => void;
   readonly isCleared: () => boolean;
@@ -284,7 +303,8 @@ export function takeImmediate(resource: object): {
   const { _onImmediate: callback, _argv: args = [] } = immediate;
   let isCleared: boolean | undefined;
   immediate._onImmediate = () => {
-    // For Node, the immediate has now run. From here on, `clearImmediate` only reads this field, and nothing else does.
+    // Node now considers the immediate done. From here on, only `clearImmediate` reads `_destroyed`, so a read means
+    // that it was cleared.
     isCleared = false;
     const get = () => (isCleared = true);
     Object.defineProperty(immediate, '_destroyed', { get, set() {}, enumerable: false });
@@ -333,7 +353,9 @@ export class NodeTimer {
   readonly repeats: boolean;
   readonly #timeout: Timeout;
 
-  /** The timer that an async hook has got. Undefined if it isn't new, but refreshed. */
+  /**
+   * Wraps the `Timeout` resource that an async hook received. Undefined if the timer is being refreshed, not created.
+   */
   static of(resource: object): NodeTimer | undefined {
     const timeout = resource as Timeout;
     return timeout._idleStart === null ? new NodeTimer(timeout) : undefined;
@@ -352,7 +374,7 @@ export class NodeTimer {
     this.repeats = timeout._repeat !== null;
   }
 
-  /** False once it is cleared, or has fired by the real clock. */
+  /** Whether the timer is still pending: it hasn't been cleared, and hasn't fired by the real clock. */
   get isSet(): boolean {
     return this.#timeout._onTimeout !== null && Reflect.get(this.#timeout, '_destroyed') !== true;
   }
@@ -361,7 +383,7 @@ export class NodeTimer {
     return this.#timeout.hasRef();
   }
 
-  /** Takes it off the real clock. */
+  /** Keeps the timer from firing by the real clock. From now on, its `refresh` only calls `onRefresh`. */
   park(onRefresh: () => void): void {
     const timeout = this.#timeout;
     timeout._idleTimeout = parkedMs;
@@ -372,7 +394,7 @@ export class NodeTimer {
     };
   }
 
-  /** Starts it again on the real clock. */
+  /** Restarts the timer on the real clock, with its original delay. */
   unpark(): void {
     Reflect.deleteProperty(this.#timeout, 'refresh');
     if (!this.isSet) return;
@@ -380,7 +402,7 @@ export class NodeTimer {
     this.#timeout.refresh();
   }
 
-  /** Lets a function decide how its callback runs. */
+  /** Routes the timer's callback through `run`, for example to change its asynchronous context. */
   wrapCallback(run: (callback: () => void) => void): void {
     const timeout = this.#timeout;
     const callback = timeout._onTimeout;
@@ -391,7 +413,7 @@ export class NodeTimer {
     this.#timeout._onTimeout?.(...(this.#timeout._timerArgs ?? []));
   }
 
-  /** Leaves it like a timer that has fired: only `refresh` starts it again. */
+  /** Stops the timer as if it had fired, so that `refresh` can still restart it. */
   stop(): void {
     const timeout = this.#timeout;
     const { _onTimeout } = timeout;

@@ -1,17 +1,17 @@
 // What a search says about a test: the notes of its result, and the errors for a test that can't work.
 
-/** The test is written in a way that can't work. */
+/** An error for a test whose setup can't work, as opposed to a race that the test has found. */
 export class SetupError extends Error {}
 
-/** The time of the search has ended in the middle of a schedule. */
+/** Thrown when the search runs out of time in the middle of a schedule. */
 export class TimeOver extends Error {
   /** What the schedule was waiting for, as a sentence. */
   progress = '';
-  /** For how long it had run, in milliseconds. */
+  /** How long the schedule had been running. */
   durationMs = 0;
 }
 
-/** Said of every search in which PGlite runs a transaction. */
+/** The note for a search in which PGlite runs a transaction. */
 export const oneConnection: SearchNote = {
   topic: 'PGlite',
   kind: 'remark',
@@ -19,7 +19,7 @@ export const oneConnection: SearchNote = {
   text: 'PGlite has one connection: transactions ran one after another. Races between concurrent transactions, which PostgreSQL allows, were not tried.',
 };
 
-/** Said if the requests of two tasks have waited on one connection. */
+/** The note for requests of two tasks that were queued on the same connection. */
 export function sharedConnection(protocol: string): SearchNote {
   return {
     topic: `shared ${protocol}`,
@@ -29,7 +29,7 @@ export function sharedConnection(protocol: string): SearchNote {
   };
 }
 
-/** Said if a task has waited in memory, and there were fewer connections than tasks. */
+/** The note for a task that waited in memory, as for a full pool, while there were fewer connections than tasks. */
 export function fewConnections(protocol: string, count: number, waiter: string): SearchNote {
   const connections =
     count === 1 ? `one ${protocol} connection` : `${count} ${protocol} connections`;
@@ -42,7 +42,10 @@ export function fewConnections(protocol: string, count: number, waiter: string):
   };
 }
 
-/** Said if requests could overlap in an HTTP server of another process. Those that only read hide no race from each other. */
+/**
+ * The note for requests that could overlap in an HTTP server of another process. If all are reads, they can't race, so
+ * the search stays complete.
+ */
 export function otherProcess(port: number | undefined, onlyReads: boolean): SearchNote {
   const server = `the HTTP server ${port === undefined ? 'on a pipe' : `on port ${port}`}`;
   const ignore =
@@ -56,7 +59,7 @@ export function otherProcess(port: number | undefined, onlyReads: boolean): Sear
   };
 }
 
-/** Said if a mock answers a request of `node:http`. */
+/** The note for a request of `node:http` that a mock answered. */
 export function mockedRequest(task: string, label: string): SearchNote {
   return {
     topic: 'mock',
@@ -66,7 +69,7 @@ export function mockedRequest(task: string, label: string): SearchNote {
   };
 }
 
-/** Said if a task calls a mock of `fetch`, but not through the global variable. */
+/** The note for a task that calls a mock of `fetch` through a saved reference, not through the global variable. */
 export function savedMock(task: string): SearchNote {
   return {
     topic: 'saved mock',
@@ -76,7 +79,7 @@ export function savedMock(task: string): SearchNote {
   };
 }
 
-/** Said if requests come from code that goes on by itself. */
+/** The note for a request from background code that no task started, such as a poller. */
 export function outsideTraffic(label: string): SearchNote {
   return {
     topic: 'outside',
@@ -86,7 +89,7 @@ export function outsideTraffic(label: string): SearchNote {
   };
 }
 
-/** Said if a task had to let the others go first, although it may not have been waiting for them. */
+/** The note for a long loop that had to yield to other tasks as if it were polling. */
 export function longLoop(task: string): SearchNote {
   return {
     topic: 'loop',
@@ -96,7 +99,7 @@ export function longLoop(task: string): SearchNote {
   };
 }
 
-/** Said if the time has sufficed for the schedules, but not for the free runs. */
+/** The note for a search that had enough time for its schedules, but not for its runs with overlapping requests. */
 export function fewFreeRuns(count: number, fix: string): SearchNote {
   return {
     topic: 'free runs',
@@ -106,7 +109,7 @@ export function fewFreeRuns(count: number, fix: string): SearchNote {
   };
 }
 
-/** Said if a request always takes long, and the tasks use their clock. */
+/** The note for a request that is always slow, in a test whose tasks use the clock. */
 export function slowRequest(label: string, ms: number): SearchNote {
   return {
     topic: 'slow',
@@ -116,7 +119,7 @@ export function slowRequest(label: string, ms: number): SearchNote {
   };
 }
 
-/** Said if a driver throws when its connection breaks. */
+/** The note for a driver that throws when its connection breaks. */
 export function uncaughtReset(protocol: string): SearchNote {
   return {
     topic: 'uncaught',
@@ -125,7 +128,7 @@ export function uncaughtReset(protocol: string): SearchNote {
   };
 }
 
-/** Said if a socket speaks a protocol that the scheduler doesn't know. */
+/** The note for a socket that speaks a protocol that the scheduler doesn't know. */
 export function unknownProtocol(
   task: string | undefined,
   port: number | undefined,
@@ -142,7 +145,7 @@ export function unknownProtocol(
   };
 }
 
-/** Said if a task works through something whose inside the scheduler can't see. */
+/** The note for a task that uses something that the scheduler can't control, such as a child process or HTTP/2. */
 export function unscheduledTraffic(task: string, kind: string): SearchNote {
   const isRefused = kind === 'HTTP/2' || kind === 'worker thread';
   const name = kind === 'addon' ? 'a native addon' : kind;
@@ -155,7 +158,7 @@ export function unscheduledTraffic(task: string, kind: string): SearchNote {
   };
 }
 
-/** Said if a task changes files. */
+/** The note for a task that changes files, since file operations aren't steps. */
 export function unscheduledFiles(task: string): SearchNote {
   return {
     topic: 'files',
@@ -165,7 +168,7 @@ export function unscheduledFiles(task: string): SearchNote {
   };
 }
 
-/** Said if a task reaches shared data without waiting, as with `node:sqlite`. */
+/** The note for a task that accesses shared data synchronously, as with `node:sqlite`. */
 export function synchronousCall(task: string, what: string): SearchNote {
   return {
     topic: `synchronous ${what}`,
@@ -175,7 +178,7 @@ export function synchronousCall(task: string, what: string): SearchNote {
   };
 }
 
-/** Said if a task reads the real clock while the others skip time. */
+/** The note for a task that reads the real clock through a saved function, and so misses skipped time. */
 export function earlyClock(task: string): SearchNote {
   return {
     topic: 'early clock',
@@ -185,7 +188,9 @@ export function earlyClock(task: string): SearchNote {
   };
 }
 
-/** Said if a wrapped function calls back later, but not once with an error or a result. */
+/**
+ * The note for a wrapped function whose callback doesn't follow Node's convention of one call with `(error, result)`.
+ */
 export function unscheduledCallback(name: string): SearchNote {
   return {
     topic: 'callback',
@@ -195,7 +200,7 @@ export function unscheduledCallback(name: string): SearchNote {
   };
 }
 
-/** Said if a request or a call of a wrapped client is on its way when a task starts. */
+/** The note for a request or a wrapped call that is still in flight when a task starts. */
 export function earlyCall(name: string): SearchNote {
   return {
     topic: 'early',
@@ -205,7 +210,7 @@ export function earlyCall(name: string): SearchNote {
   };
 }
 
-/** Said if `wrap` gets a Map or a Set. */
+/** The note for a Map or a Set that was passed to `wrap`. */
 export const wrappedData: SearchNote = {
   topic: 'data',
   why: 'a wrapped Map or Set has no steps',
@@ -213,7 +218,10 @@ export const wrappedData: SearchNote = {
   text: 'The methods of a wrapped Map or Set are synchronous, so they are not steps, and the clients in it are not wrapped. Wrap each of these clients, or an object with asynchronous methods.',
 };
 
-/** Said if a task keeps going on by itself while the process seems idle. */
+/**
+ * The note for a task that repeatedly continues while the process seems idle, so it waits for something that the hooks
+ * can't see.
+ */
 export function unseenWork(task: string): SearchNote {
   return {
     topic: 'unseen',
@@ -223,7 +231,7 @@ export function unseenWork(task: string): SearchNote {
   };
 }
 
-/** Said if the work that tasks leave behind doesn't end. */
+/** The note for background work that a task started and that never ends. */
 export function endlessLeftover(task: string): SearchNote {
   return {
     topic: 'leftover',
@@ -233,7 +241,7 @@ export function endlessLeftover(task: string): SearchNote {
   };
 }
 
-/** Said if the server couldn't be asked about its locks. */
+/** The note for a request that was assumed to be blocked, because the server couldn't be asked about its locks. */
 export function assumedBlocked(protocol: string, label: string): SearchNote {
   const privilege = protocol === 'MySQL' ? ' Grant the PROCESS privilege to its user.' : '';
   return {
@@ -244,7 +252,7 @@ export function assumedBlocked(protocol: string, label: string): SearchNote {
   };
 }
 
-/** Said if the same choices led to different steps. */
+/** The note for a test in which the same choices led to different steps. */
 export const notRepeatable: SearchNote = {
   topic: 'repeatable',
   why: "the test doesn't repeat its steps",
@@ -252,7 +260,7 @@ export const notRepeatable: SearchNote = {
   text: "The same choices didn't always lead to the same steps, so some orders may be missing. Reset the data and caches for each schedule, and seed random delays.",
 };
 
-/** The tasks never came to a step. */
+/** The error for a test whose tasks made no request or call that could be scheduled. */
 export function noSteps(notes: readonly SearchNote[]): Error {
   const lines = [
     'The tasks made no step, so every schedule was the same.',
@@ -262,44 +270,47 @@ export function noSteps(notes: readonly SearchNote[]): Error {
   return new SetupError(lines.join('\n'));
 }
 
-/** Tasks go on after the end of the test. */
+/** The error for a test that ends while some of its tasks are still running. */
 export function notAwaited(names: readonly string[]): Error {
   return new SetupError(
     `The test has ended, but these tasks still run: ${names.join(', ')}.\n  Fix: await what run(…) returns.`,
   );
 }
 
-/** A transaction was begun on a pool. */
+/** The error for a transaction that is begun on a pool instead of on one connection. */
 export function poolTransaction(): Error {
   return new SetupError(
     'A transaction is begun through a pool, but each query of a pool may use another connection: the transaction and its locks protect nothing.\n  Fix: take one connection for all of its queries: const client = await pool.connect().',
   );
 }
 
-/** A task that is alive has got the error of a killed one. */
+/** The error for a live task that received the exception meant for a killed task. */
 export function killedTheWrongTask(task: string): Error {
   return new SetupError(
     `${task} got the error that was meant for a killed task: the two tasks share a queue in memory, such as the queue of a full pool. A kill simulates the crash of a whole process, so tasks must not share such a queue.\n  Fix: give the pool a connection for each task, and create queues inside the tasks.`,
   );
 }
 
-/** This version of Node can't be hooked. */
+/** The error for a version of Node that lacks the internals that the hooks need. */
 export function unsupportedNode(missing: readonly string[]): Error {
   return new SetupError(
     `expectEveryInterleaving needs internals that Node ${process.versions.node} lacks: ${missing.join(', ')}.\n  Fix: run the test with Node 26.`,
   );
 }
 
-/** A line of the result. */
+/** A line in a search's result about something that could have hidden a race. */
 export interface SearchNote {
   readonly topic: string;
   readonly text: string;
-  /** Continues "not complete, because". A remark has none. */
+  /** The reason that completes the sentence "not complete, because …". A note of the kind `remark` has none. */
   readonly why?: string;
-  /** Narrows what "complete" means: continues the last line after a comma. */
+  /** A phrase that is appended to "complete, …" to limit the claim, such as "on the one connection of PGlite". */
   readonly scope?: string;
-  /** What a remark says below the diagram of a failure. Other notes say their text there. */
+  /** For a `remark`: the text to show below the diagram of a failure. Notes of other kinds show their `text` there. */
   readonly caption?: string;
-  /** A `gap` makes the search incomplete. `traffic` is a gap in a test that wraps clients, and an error in others. */
+  /**
+   * A `remark` only informs. A `gap` makes the search incomplete. `traffic` that can't be scheduled is a gap in a test
+   * that wraps clients, and an error in other tests.
+   */
   readonly kind: 'remark' | 'gap' | 'traffic';
 }

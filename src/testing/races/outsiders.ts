@@ -3,20 +3,24 @@ import { outsideTraffic, type SearchNote } from './notes.ts';
 /** A request of code that no task has started. */
 export interface OutsideRequest {
   readonly label: string;
-  /** The number of choices before it. Undefined if no task was running. */
+  /** The number of choices that the schedule had made before the request. Undefined if no task was running. */
   readonly at: number | undefined;
 }
 
 /**
- * Judges the code that no task has started. The loop of a queue only reacts to the tasks, so its requests are steps like theirs.
- * A poller goes on by itself: it also sends while no task runs, or at other steps when a schedule is repeated.
+ * Decides whether the requests of background code, which no task started, can be scheduled. A queue's worker only
+ * reacts to the tasks, so its requests can be steps. A poller's requests can't: it also sends while no task runs, or at
+ * different points when a schedule is repeated.
  */
 export class Outsiders {
   #verdict: 'scheduled' | SearchNote | undefined;
-  /** The requests of a schedule that is being repeated. */
+  /**
+   * The background requests of the first schedule that had any, kept to compare them with a repetition of that
+   * schedule.
+   */
   #doubtful: readonly OutsideRequest[] | undefined;
 
-  /** Whether the last schedule has to run again, to show if these requests come at the same steps. */
+  /** Whether the last schedule must run again, to show whether its background requests come at the same steps. */
   get needsRepetition(): boolean {
     return this.#verdict === undefined && this.#doubtful !== undefined;
   }
@@ -25,7 +29,10 @@ export class Outsiders {
     return typeof this.#verdict === 'object' ? [this.#verdict] : [];
   }
 
-  /** Takes those of one run. A free run can't be repeated. */
+  /**
+   * Records the background requests of one run. Those of a free run count as unscheduled, because a free run can't be
+   * repeated for comparison.
+   */
   add(requests: readonly OutsideRequest[], isFreeRun: boolean): void {
     const idle = requests.find(({ at }) => at === undefined);
     if (idle !== undefined && this.notes.length === 0) this.#verdict = outsideTraffic(idle.label);

@@ -8,7 +8,10 @@ import { transportSocket } from './node-internals.ts';
 /** The channel on which Node's servers announce a connection. */
 const acceptChannel = 'net.server.socket';
 
-/** Pairs the two ends of Unix sockets and named pipes in this process. Unlike those of TCP, they have no ports to compare. */
+/**
+ * Pairs the two ends of Unix sockets and named pipes in this process. Unlike TCP sockets, they have no ports to
+ * compare.
+ */
 export class PipePeers {
   /** The clients that no server of this process has accepted. A server accepts them in this order. */
   #waiting: { readonly socket: Socket; readonly path: string }[] = [];
@@ -27,7 +30,10 @@ export class PipePeers {
     this.#waiting.push({ socket, path: resolve(path) });
   }
 
-  /** The connection that has sent a request. One from before the search is recognized by its bytes. */
+  /**
+   * Finds the client connection that sent a request. A connection that was opened before the search is recognized by
+   * the request's bytes.
+   */
   findSender(request: IncomingMessage, candidates: readonly HeldConnection[]) {
     const { method, url, rawHeaders, socket } = request;
     const fitting = candidates.filter(({ queue: [first] }) =>

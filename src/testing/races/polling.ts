@@ -1,51 +1,54 @@
 import { createHash } from 'node:crypto';
 
-/** A task may be polling once it has gone through the same cycle this often. */
+/** A task counts as possibly polling once it has repeated the same cycle of requests this many times. */
 export const roundsMin = 12;
-/** A loop that is still unbroken after this many requests in a row has no end of its own. */
+/** A loop that runs alone for this many requests is assumed to be endless. */
 const loopLengthMax = 500;
-/** The most requests in one round. */
+/** The longest cycle of requests that is recognized as a loop. */
 const periodMax = 32;
 
 /** A request and its reply. */
 export interface RoundTrip {
-  /** The two as a diagram shows them. */
+  /** The request and its reply as a diagram shows them. */
   readonly text: string;
   readonly request: string;
   readonly reply: string;
 }
 
-/** An unbroken cycle of equal requests with equal replies. */
+/** A cycle of requests that a task keeps repeating with the same replies, as when it polls. */
 export interface Loop {
-  /** The same in each schedule, even if its requests hold a time or a random token. */
+  /** Identifies the loop across schedules. Timestamps and random tokens in its requests are masked. */
   readonly name: string;
   /** The number of requests in a round. */
   readonly period: number;
   /**
-   * A loop that `yields` lets the other tasks go first. It may only be long, so another schedule `insists` on going on with it.
-   * That shows whether it is `endless`.
+   * `yields`: the loop counts as polling, so other tasks go first. `continues`: this schedule keeps running the loop,
+   * in case it is merely long. `endless`: it kept running and didn't end.
    */
-  state: 'yields' | 'insists' | 'endless';
-  /** Whether another task or a timer has taken its turn. */
+  state: 'yields' | 'continues' | 'endless';
+  /** Whether another task or a timer has run in place of the loop's next step. */
   hasYielded: boolean;
 }
 
 /** Finds the loops in the requests of one task. Each request takes time in proportion to `periodMax`. */
 export class LoopFinder {
-  /** The loop that the task is in. */
+  /** The loop that the task is currently in, if any. */
   loop: Loop | undefined;
-  /** The latest one first. */
+  /** The task's most recent round trips, newest first. */
   readonly #recent: RoundTrip[] = [];
-  /** For each distance less one: how many exchanges in a row have equaled the one at that distance. */
+  /** At index `i`: how many consecutive round trips have equaled the round trip `i + 1` places before them. */
   readonly #matches: number[] = [];
   readonly #repeats = new Map<string, number>();
   readonly #task: string;
   readonly #onMisjudged: () => void;
-  #insistedCount = 0;
-  /** The number of requests since another task did more than poll. */
+  #continuedCount = 0;
+  /** The number of this task's requests since another task did anything but poll. */
   #aloneCount = 0;
 
-  /** @param onMisjudged - Called if a loop that is too long to insist on has yielded, and then ends by itself. */
+  /**
+   * @param onMisjudged - Called if a very long loop was treated as polling, but then ended without any change by
+   * another task.
+   */
   constructor(task: string, onMisjudged: () => void) {
     this.#task = task;
     this.#onMisjudged = onMisjudged;
@@ -63,8 +66,8 @@ export class LoopFinder {
     if (this.#recent.unshift(exchange) > periodMax) this.#recent.pop();
     this.#aloneCount += 1;
     this.loop ??= this.#newLoop();
-    this.#insistedCount = this.loop?.state === 'insists' ? this.#insistedCount + 1 : 0;
-    if (this.loop && this.#insistedCount === loopLengthMax) this.loop.state = 'endless';
+    this.#continuedCount = this.loop?.state === 'continues' ? this.#continuedCount + 1 : 0;
+    if (this.loop && this.#continuedCount === loopLengthMax) this.loop.state = 'endless';
   }
 
   /** Counts how often the task has had this round trip, in a cycle or not. */
@@ -74,12 +77,12 @@ export class LoopFinder {
     return count;
   }
 
-  /** Another task has done something that may end the loop. */
+  /** Records that another task has done something that may end this task's loop. */
   disturb(): void {
     this.#aloneCount = 0;
   }
 
-  /** The task leaves its loop, although no reply has changed. */
+  /** Records that the task has left its loop although no reply changed, which means that the loop wasn't polling. */
   leave(): void {
     const { loop } = this;
     this.loop = undefined;
@@ -97,10 +100,10 @@ export class LoopFinder {
   }
 }
 
-/** Long words with a digit. */
+/** Matches long words with a digit, which are probably timestamps, ids or random tokens. */
 const tokens = /(?=[\w.:-]*\d)[\w.:-]{8,}/g;
 
-/** Keeps large values out of memory. */
+/** Replaces a long text with its hash, to save memory. */
 function digestOf(content: string): string {
   return content.length < 500 ? content : createHash('sha256').update(content).digest('base64');
 }

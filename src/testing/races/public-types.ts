@@ -1,4 +1,4 @@
-// The types that tests of races see. They import nothing, so that they compile without the types of Node.
+// The public types of `expectEveryInterleaving`. This file imports nothing, so that it compiles without Node's types.
 
 /** What a test gets to run its code with: tasks that run at the same time, and steps for clients that have no socket. */
 export interface World {
@@ -20,7 +20,10 @@ export interface World {
    * It is for clients in memory, such as PGlite and fakes. A client that uses a socket stays as it is: its requests are steps.
    */
   wrap<Client>(client: Client): Client;
-  /** The same for code that imports its client: until the search ends, the calls of this very object are steps. */
+  /**
+   * Like {@link World.wrap}, for code that imports its client: it patches the object in place, so that its calls are
+   * steps until the search ends.
+   */
   intercept(client: object): void;
   /**
    * Says what a kill does to a fake, such as ending a session or rolling back a transaction. Call it in a method of the
@@ -33,9 +36,8 @@ export interface World {
   /** Starts a task that {@link World.finish} waits for. */
   start(name: string, task: () => Promise<unknown>): void;
   /**
-   * An operation as a step.
-   *
-   * @param label - Names it in the diagram of a failure.
+   * Runs any operation as a step, so that the schedule decides when it happens.
+   * @param label - Names the step in the diagram of a failure.
    */
   call<Value>(label: string, operation: () => Value): Promise<Value>;
   /** A store that several tasks share, such as a table of a database. */
@@ -54,7 +56,7 @@ export interface RunTaskOptions {
   readonly restart?: boolean;
 }
 
-/** Made by {@link World.store}. */
+/** An in-memory key-value store whose operations are steps. Made by {@link World.store}. */
 export interface Store<Value> {
   get(key: string): Promise<Value | undefined>;
   set(key: string, value: Value): Promise<void>;
@@ -63,7 +65,7 @@ export interface Store<Value> {
   readonly entries: ReadonlyMap<string, Value>;
 }
 
-/** Made by {@link World.queue}. */
+/** An in-memory message queue whose operations are steps. Made by {@link World.queue}. */
 export interface Queue<Message> {
   send(message: Message): Promise<void>;
   /** Waits for the next message. */
@@ -74,7 +76,10 @@ export interface Queue<Message> {
 export interface InterleavingResult {
   /** The number of schedules. */
   readonly schedules: number;
-  /** Whether these were all with up to `preemptionsMax` preemptions and the given failures, and nothing escaped them. */
+  /**
+   * Whether the search ran every schedule with up to `preemptionsMax` preemptions and the given failures, and no
+   * operation went unscheduled.
+   */
   readonly isComplete: boolean;
   /** What ended the search. */
   readonly endedBy: 'all schedules' | 'time' | 'schedulesMax';

@@ -3,12 +3,17 @@ import { timeoutOnServerClock } from './wire/wire-notes.ts';
 import type { ServerTimeout } from './wire/wire-protocol.ts';
 import { currentHost, type Task } from './task.ts';
 
-/** If a wait can't be interrupted, the scheduler waits at most this long for the server's own timeout. */
+/**
+ * If a blocked request can't be interrupted, the scheduler really waits at most this long for the server's own timeout.
+ */
 const realWaitMaxMs = 2000;
 
-/** Makes the timeout of a request follow the tasks' clock while its server holds it. */
+/**
+ * Makes a server's timeout for a blocked request, such as a lock timeout, expire by the tasks' clock instead of the
+ * real clock.
+ */
 export class RequestTimeout {
-  /** Whether its time is over for the tasks, so that the reply is on its way. */
+  /** Whether the timeout has expired by the tasks' clock, so that the server's reply is expected soon. */
   hasExpired = false;
   readonly #task: Task;
   readonly #label: string;
@@ -22,7 +27,7 @@ export class RequestTimeout {
   }
 
   /**
-   * Sets a timer of the task, the first time that the request turns out to be blocked.
+   * Starts the timeout as a timer of the task. Only the first call has an effect.
    *
    * @param interrupt - Makes the server give up. It resolves to false if that isn't possible.
    */
@@ -41,14 +46,17 @@ export class RequestTimeout {
     this.#clearTimer = this.#task.host.setTimer(this.#task, timeout.ms, () => void expire());
   }
 
-  /** Whether the request has to be sent again if the server gives up now. After the tasks, the real clock decides. */
+  /**
+   * Whether to resend the request if the server times it out now, before the tasks' clock has reached the timeout. Once
+   * the tasks have ended, the real clock decides.
+   */
   keepsWaiting(timeoutMs: number): boolean {
     const { host, state } = this.#task;
     if (this.hasExpired || state === 'killed') return false;
     return (host === currentHost() && host.isRunning) || realTime() < this.#sentAt + timeoutMs;
   }
 
-  /** The reply has come. */
+  /** Cancels the timeout, because the reply has arrived. */
   end(): void {
     this.#clearTimer?.();
     const { ms = Infinity, renewedAfterMs } = this.#timeout ?? {};

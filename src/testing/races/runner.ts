@@ -43,38 +43,50 @@ export interface RunnerSettings {
   readonly format: ScheduleFormat;
 }
 
-/** In the first schedule, code is loaded and compiled, which no hook sees. */
+/** Longer waits for the first schedule, in which code is loaded and compiled. The async hooks can't see that work. */
 const firstWaits = { grace: { ms: 50, countMax: 4 }, hangMs: 2000 };
 const hangMs = { first: 1000, repeated: 100 };
-/** How often a schedule is repeated because the scheduler has learned something in it. */
+/**
+ * The most reruns of one schedule. A schedule is rerun if the scheduler learned something in it, such as that a call is
+ * a step.
+ */
 const repeatsMax = 20;
-/** How many schedules are repeated under each watch of saved functions. Each takes about 50 ms. */
+/**
+ * The most schedules to rerun in search of calls to a saved clock, and likewise for a saved `fetch`. Each rerun takes
+ * about 50 ms.
+ */
 const watchesMax = 4;
-/** The time to stop the tasks of a schedule that the end of the search interrupts. */
+/** The time reserved for stopping the tasks if the search runs out of time in the middle of a schedule. */
 const cleanupMs = 200;
 const noFailures: Failures = { kills: 0, lostReplies: 0, redeliveries: 0, pauses: [] };
 
-/** Runs a test in one schedule after another, with the hooks in place. There may be only one at a time. */
+/**
+ * Runs a test in one schedule after another, with the hooks in place. Only one runner may exist at a time, because the
+ * hooks are global.
+ */
 export class ScheduleRunner {
-  /** When everything has to be over, by the real clock. */
+  /** The real time by which the search, including its cleanup, must have ended. */
   endsAt = Infinity;
-  /** Whether the test has passed once, if only in a rehearsal. */
+  /** Whether the test has passed at least once, counting warm-up runs. */
   hasPassed = false;
   /** Whether a task has used a socket. */
   usesSockets = false;
   /** Whether a task has made a call or a request, or waited for a timer. */
   hasSteps = false;
-  /** For how long the tasks have slept in the first schedule, which has no pauses. */
+  /** The total time that the tasks slept in the first schedule, which has no injected pauses. */
   sleptMs: number | undefined;
-  /** For the longest schedule so far. */
+  /** The head starts to try in free runs, derived from the longest schedule so far. */
   headStarts: readonly HeadStart[] = [];
   readonly #test: (world: World) => Promise<void>;
   readonly #settings: RunnerSettings;
-  /** By topic. */
+  /** The notes for the search's result, at most one for each topic. */
   readonly #notes = new Map<string, SearchNote>();
   readonly #connectionUse: ConnectionUse;
   readonly #mocks: MockedHttp;
-  /** For each watch of saved functions, how many schedules it has seen, and their kinds of steps. */
+  /**
+   * For each check for saved functions (clocks, `fetch`): how many schedules it has rerun, and the kinds of steps that
+   * they had.
+   */
   readonly #watched = new Map<object, { count: number; readonly steps: Set<string> }>();
   readonly #slowRequests = new SlowRequests();
   readonly #outsiders = new Outsiders();
@@ -89,7 +101,7 @@ export class ScheduleRunner {
   /** The operations of the last schedule. */
   #operations: readonly TaskOperation[] = [];
   #hasHung = false;
-  /** How long every schedule waits for work that no hook sees. */
+  /** How long each schedule waits for work that the async hooks can't see. */
   #graceMs = 0;
   #isClosed = false;
 
@@ -142,35 +154,40 @@ export class ScheduleRunner {
   get progress(): string {
     const tasks = this.#schedule?.running.map(({ name }) => name).join(', ') ?? '';
     if (tasks === '') return 'The test itself waits for something.';
-    const request = this.#sockets.away[0]?.queue[0]?.wire.label;
+    const request = this.#sockets.waiting[0]?.queue[0]?.wire.label;
     const waits = request === undefined ? '' : ` They wait for "${request}".`;
     return `These tasks still run: ${tasks}.${waits}`;
   }
 
   /**
-   * Runs one schedule. It runs again if the first run was a rehearsal: one that has opened connections and prepared statements,
-   * or that has shown which calls are steps.
+   * Runs one schedule. The schedule is repeated if the first attempt was only a warm-up: it opened connections and
+   * prepared statements, or revealed which calls are steps.
    *
    * @throws SetupError if the test can't work; TimeOver after {@link ScheduleRunner.endsAt}.
    */
   async run(choose: Choose): Promise<ScheduleOutcome> {
-    for (let repeats = 0, surprises = 0; ; repeats += 1) {
+    for (let repeats = 0, unscheduledCount = 0; ; repeats += 1) {
       const isFirst = this.#isFirst;
-      const { schedule, world, failure } = await this.#runOnce(choose, isFirst || surprises > 0);
-      // A client that was still connecting sends its first requests from its own callbacks.
+      const { schedule, world, failure } = await this.#runOnce(
+        choose,
+        isFirst || unscheduledCount > 0,
+      );
+      // Ignore background requests in the first schedule: a client that was still connecting sends its first requests
+      // from its own callbacks.
       if (!isFirst) this.#outsiders.add(schedule.outsiders, false);
-      const { surprise, events, choices } = schedule;
+      const { unscheduledProgress, events, choices } = schedule;
       const hasTimedOut = isFirst && events.some(({ kind }) => kind === 'fire');
       const isWarmUp = failure === undefined ? isFirst && schedule.usesSockets : hasTimedOut;
-      const isSurprised = surprise !== undefined && this.#graceMs < 2 * surprise.afterMs;
-      if (isSurprised && (surprises += 1) > 1) {
-        this.#graceMs = Math.min(1000, Math.max(20, 4 * surprise.afterMs));
-        if (!surprise.isInCall) this.#keep(unseenWork(surprise.task.name));
+      const needsLongerGrace =
+        unscheduledProgress !== undefined && this.#graceMs < 2 * unscheduledProgress.afterMs;
+      if (needsLongerGrace && (unscheduledCount += 1) > 1) {
+        this.#graceMs = Math.min(1000, Math.max(20, 4 * unscheduledProgress.afterMs));
+        if (!unscheduledProgress.isInCall) this.#keep(unseenWork(unscheduledProgress.task.name));
       }
       const hasLearned = this.#clients.hasLearned || this.#mocks.hasLearned;
-      const isRehearsal = isWarmUp || hasLearned || (isSurprised && surprises <= 2);
+      const isTrialRun = isWarmUp || hasLearned || (needsLongerGrace && unscheduledCount <= 2);
       const isInDoubt = this.#outsiders.needsRepetition;
-      if ((isRehearsal || isInDoubt) && repeats < repeatsMax) continue;
+      if ((isTrialRun || isInDoubt) && repeats < repeatsMax) continue;
       this.#keepNotes(schedule, world);
       this.#learnFrom(schedule);
       return { choices, events, failure };
@@ -198,8 +215,9 @@ export class ScheduleRunner {
   }
 
   /**
-   * Repeats the last schedule to see whether its tasks call a clock or a mocked `fetch` that they saved before it was wrapped.
-   * That takes breakpoints, which are slow, so only a few schedules are repeated: those with a step that is new to a watch.
+   * Repeats the last schedule to see whether its tasks call a clock or a mocked `fetch` that they saved before it was
+   * wrapped. That takes breakpoints, which are slow, so only a few schedules are repeated: those with a kind of step
+   * that hasn't been checked yet.
    */
   async findSavedFunctions(choose: Choose): Promise<void> {
     const schedule = this.#schedule!;
@@ -219,7 +237,7 @@ export class ScheduleRunner {
     }
   }
 
-  /** Leaves out the interruptions that a failure doesn't need, until `endsAt` by the real clock. */
+  /** Shrinks a failing schedule by removing the interruptions that it doesn't need. Stops at the real time `endsAt`. */
   async shortened(failed: ScheduleOutcome, endsAt: number): Promise<ScheduleOutcome> {
     let shortest = failed;
     for (let index = failed.choices.length - 1; index >= 0 && realTime() < endsAt; index -= 1) {
@@ -231,12 +249,12 @@ export class ScheduleRunner {
     return shortest;
   }
 
-  /** Repeats a schedule to find the lines of code. */
+  /** Reruns a schedule while recording the source line of each step, for the diagram. */
   withCallSites(outcome: ScheduleOutcome): Promise<ScheduleOutcome> {
     return withCallSites(() => this.run(beginningWith(takenIn(outcome))));
   }
 
-  async #runOnce(choose: Choose | FreeRun, isWary: boolean) {
+  async #runOnce(choose: Choose | FreeRun, usesGrace: boolean) {
     if (this.#isClosed) throw new SetupError('The search has ended.');
     const { failures, preemptionsMax, format } = this.#settings;
     const graceMs = this.#graceMs;
@@ -251,7 +269,7 @@ export class ScheduleRunner {
       lateCost: preemptionsMax < 2 ? 1 : 2,
       format,
       usesSockets: this.usesSockets,
-      grace: isWary && graceMs === 0 ? firstWaits.grace : usual,
+      grace: usesGrace && graceMs === 0 ? firstWaits.grace : usual,
       hangMs: this.#isFirst ? firstWaits.hangMs : usualHangMs,
       choose,
     });
@@ -267,7 +285,7 @@ export class ScheduleRunner {
     await schedule.end(this.endsAt);
     this.#isFirst = false;
     this.usesSockets = schedule.usesSockets;
-    // A client may have turned out to use a socket.
+    // Remove the interceptions, because an intercepted client may have turned out to use a socket.
     if (this.#clients.hasLearned) this.#clients.restore();
     if (error instanceof SetupError || error instanceof TimeOver) throw error;
     this.hasPassed ||= failure === undefined;
@@ -301,9 +319,9 @@ export class ScheduleRunner {
     }
   }
 
-  /** Prepares later schedules and free runs. */
+  /** Keeps what later schedules and free runs need to know from a finished schedule: its operations and its sleeps. */
   #learnFrom(schedule: Schedule): void {
-    // Not earlier: in the first schedule, loaders write their caches and addons are loaded.
+    // Start this watch only after the first schedule, in which loaders write their caches and addons are loaded.
     this.#endEffectsWatch ??= watchSynchronousEffects();
     this.sleptMs ??= schedule.skippedMs;
     this.#operations = actionsIn(schedule).flatMap((action) => effectOf(action) ?? []);
@@ -333,7 +351,7 @@ function kindOfStep(action: ScheduleAction): string {
   return action.kind === 'fire' ? 'timer' : withoutValues(action.operation.label);
 }
 
-/** Makes these choices, and then takes the first candidate each time. */
+/** A strategy that makes the given choices first, and then always takes the first candidate. */
 export function beginningWith(choices: readonly number[]): Choose {
   return (_, choice) => choices[choice] ?? 0;
 }

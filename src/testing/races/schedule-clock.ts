@@ -1,4 +1,5 @@
-// What Node's wrapped clocks show during a race test. This module loads before they are wrapped, and imports no package.
+// The time that Node's wrapped clocks report inside `expectEveryInterleaving`. This module loads before the clocks are
+// wrapped, and imports no package.
 import { performance as nodePerformance } from 'node:perf_hooks';
 import { listTemporalClocks } from '../../base/temporal-clock.ts';
 
@@ -6,11 +7,14 @@ import { listTemporalClocks } from '../../base/temporal-clock.ts';
 export interface ScheduleClock {
   /** The date in milliseconds. */
   readonly now: () => number;
-  /** How far stopwatches, such as `performance.now()`, are ahead of real time. */
+  /** How far monotonic clocks, such as `performance.now()`, are ahead of real time. */
   readonly aheadMs: () => number;
 }
 
-/** Jest loads the wrappers again for each test file. By this key, a new wrapper replaces the old one. */
+/**
+ * The key under which a wrapper exposes the function that it wraps. Jest reloads the wrappers for each test file, and a
+ * new wrapper uses this key to replace the old wrapper.
+ */
 export const originalKey = Symbol.for('faultline.original');
 
 interface SharedClocks {
@@ -18,7 +22,8 @@ interface SharedClocks {
   readonly unwrapped: readonly (() => unknown)[];
 }
 
-// Without XState, the ES module wraps the clocks, but the CommonJS copy runs the schedules. So all copies share this.
+// The global key of the state that all copies of this module share. Without XState, the ES copy wraps the clocks, while
+// the CommonJS copy runs the schedules.
 const sharedKey = Symbol.for('faultline.scheduleClock');
 const shared = (Reflect.get(globalThis, sharedKey) as SharedClocks | undefined) ?? {
   current: undefined,
@@ -26,10 +31,16 @@ const shared = (Reflect.get(globalThis, sharedKey) as SharedClocks | undefined) 
 };
 Reflect.defineProperty(globalThis, sharedKey, { value: shared, configurable: true });
 
-/** The clocks that a module has got if it was loaded before this one. No wrapper sees their calls. */
+/**
+ * The original clock functions. A module that loaded before Faultline may have saved them, and no wrapper sees its
+ * calls.
+ */
 export const unwrappedClocks = shared.unwrapped;
 
-/** Makes the wrapped clocks follow a schedule, also those that a module has saved. Undefined ends this. */
+/**
+ * Makes the wrapped clocks report a schedule's time, even if a module has saved them. Pass undefined to return to real
+ * time.
+ */
 export function followSchedule(clock: ScheduleClock | undefined): void {
   shared.current = clock;
 }
@@ -45,7 +56,9 @@ export function readRealClock<Time>(read: () => Time): Time {
   }
 }
 
-/** Undefined outside of race tests, and while Faultline itself reads a clock. */
+/**
+ * The clock of the running schedule. Undefined outside of race tests, and while Faultline itself reads the real clock.
+ */
 export function scheduleClock(): ScheduleClock | undefined {
   return shared.current;
 }

@@ -3,8 +3,9 @@ import { currentHost, type Task } from './task.ts';
 import type { WireRequest } from './wire/wire-protocol.ts';
 
 /**
- * The rules that decide which candidates a choice has, and in which order. A saved schedule names candidates only by number,
- * so it is repeated under the rules of its format. A change of these rules needs a new edition, and a row for the old one.
+ * The rules that decide which candidates a choice has, and in which order. A saved schedule names candidates only by
+ * number, so it is repeated under the rules of its format. If you change these rules, raise `edition` and add a format
+ * that describes the old rules.
  */
 export type ScheduleFormat = Readonly<typeof latestFormat>;
 
@@ -16,17 +17,20 @@ export const latestFormat = {
   schedulesCallbacks: true,
   /** Whether the calls and timers that an ended task has left behind are steps. */
   schedulesLeftovers: true,
-  /** Whether a call that has lost its context is a step of the task that went last. */
+  /** Whether a call that has lost its asynchronous context is a step of the task that ran last. */
   schedulesStrayCalls: true,
   /** Whether each part of a streamed response is a step. */
   schedulesStreams: true,
   /** Whether a mocked `fetch` is a step, and other mocked requests are reported. */
   watchesMocks: true,
-  /** Whether a wrapped spy, such as `vi.fn()`, is judged by its implementation, and so can be a step. */
+  /** Whether a wrapped spy, such as `vi.fn()`, is classified by its mock implementation, and so can be a step. */
   schedulesSpies: true,
   /** Whether `wrap` reaches clients in containers, iterators, `using`, and lazy queries that a callback returns. */
   wrapsIndirectCalls: true,
-  /** Whether only a library's class can be a driver. Otherwise, so can any class that looks like one. */
+  /**
+   * Whether only a class from a package counts as a database driver. If false, so does any class that looks like a
+   * driver.
+   */
   locatesDrivers: true,
   /** Whether a server's timeout for a blocked request is a timer of the task. */
   controlsServerTimeouts: true,
@@ -44,18 +48,21 @@ export const latestFormat = {
   closesFakes: false,
   /** Decides whether a request is a step, and whether it may commit late. */
   classify: (request: WireRequest) => request,
-  /** How much time is left by which timers may be early: one timer by `slowMs`, and all together by twice as much. */
+  /**
+   * How early a timer may fire, given the `usedMs` that earlier timers have used: at most `slowMs` each, and twice that
+   * in total.
+   */
   earlyMaxMs: (slowMs: number, usedMs: number) => Math.min(slowMs, 2 * slowMs - usedMs),
-  /** Counts a result that a task gets, and tells whether the task now polls. */
+  /** Records a result that a task has received, and returns whether the task now seems to be polling. */
   detectPolling: (task: Task, roundTrip: RoundTrip): boolean => {
     task.loops.add(roundTrip);
     return task.isInYieldingLoop;
   },
-  /** Whether a step of this task may end the waits of tasks that poll. */
+  /** Whether a step of this task may give polling tasks what they are waiting for. */
   mayEndWaits: (task: Task, _last: Task | undefined): boolean => !task.isInYieldingLoop,
 };
 
-/** Edition 2, such as `[-3, 1, 2]`. */
+/** The format of saved schedules that end with the edition number 2, such as `[-3, 1, 2]`. */
 const secondFormat: ScheduleFormat = {
   ...latestFormat,
   closesFakes: true,
@@ -64,7 +71,7 @@ const secondFormat: ScheduleFormat = {
   locatesDrivers: false,
 };
 
-/** Pairs without an edition, such as `[-3, 1]`. */
+/** The format of saved schedules that consist of pairs and have no edition number, such as `[-3, 1]`. */
 const pairsFormat: ScheduleFormat = {
   ...secondFormat,
   schedulesStreams: false,
@@ -73,14 +80,14 @@ const pairsFormat: ScheduleFormat = {
   controlsStopwatches: false,
   numbersLoneVariants: false,
   limitsTurns: false,
-  // A session may recognize its request by identity, so only one that differs is copied.
+  // Copy a request only if this format classifies it differently: a session may recognize its requests by identity.
   classify: (request) =>
     request.beforeEditions === undefined ? request : { ...request, ...request.beforeEditions },
   detectPolling: (task, { text }) => task.loops.countRepeats(text) >= roundsMin,
   mayEndWaits: (task, last) => task !== last,
 };
 
-/** A list of every choice, such as `[0, 0, 1]`. */
+/** The format of saved schedules that list every choice, such as `[0, 0, 1]`. */
 const listFormat: ScheduleFormat = {
   ...pairsFormat,
   schedulesRequests: false,
@@ -96,8 +103,9 @@ const listFormat: ScheduleFormat = {
 const edition = 3;
 
 /**
- * Writes choices as pairs: the number of a choice, negative and counted from 1, and the candidate that is taken instead of the
- * first. The edition of the numbering follows.
+ * Encodes choices for the option `schedule`. Each choice that didn't take the first candidate becomes a pair: its
+ * position, negated and counted from 1, and the candidate's index. The format's edition comes last. For example, `[0,
+ * 0, 1]` becomes `[-3, 1, 3]`.
  */
 export function encodeSchedule(choices: readonly number[]): readonly number[] {
   const pairs = choices.flatMap((candidate, index) =>

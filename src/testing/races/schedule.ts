@@ -36,9 +36,12 @@ export interface ScheduleSettings {
   readonly format: ScheduleFormat;
   /** Whether the tasks of an earlier schedule have used a socket. */
   readonly usesSockets: boolean;
-  /** How long to wait for a task that is at no step, in case it waits for something that no hook sees, and how often. */
+  /**
+   * The grace period for a task that isn't waiting at a step, in case it waits for something that the hooks can't see:
+   * its length, and how often a schedule grants it.
+   */
   readonly grace: { readonly ms: number; readonly countMax: number };
-  /** How long to wait if nothing can go on, before that is a hang. */
+  /** How long to wait when no step is possible, before reporting a hang. */
   readonly hangMs: number;
   readonly choose: Choose | FreeRun;
 }
@@ -48,19 +51,19 @@ export type Choose = (candidates: readonly Candidate[], choice: number) => numbe
 
 /** How {@link Schedule.run} runs a task. */
 export interface RunSettings {
-  /** Whether it begins again after it was killed. */
+  /** Whether the task starts again after it was killed. */
   readonly restarts: boolean;
-  /** Where the test has started it. */
+  /** The line at which the test started the task. */
   readonly place: CallSite | undefined;
-  /** Whether this is its second delivery. */
+  /** Whether this is the task's second run, which simulates a redelivery. */
   readonly isAgain?: boolean;
 }
 
-/** A row of the diagram: an action, or the failure that has met a request on its way. */
+/** An entry in a schedule's log: an action, or a kill or lost reply that hit a request in flight. */
 export type ScheduleEvent =
   ScheduleAction | { readonly kind: 'killed' | 'replyLost'; readonly task: Task };
 
-/** The tasks wait forever. */
+/** The error for tasks that wait forever, because no step is possible. */
 export class HangError extends Error {
   readonly tasks: readonly Task[];
 
@@ -70,16 +73,21 @@ export class HangError extends Error {
   }
 }
 
-/** How much time may pass while a task is between two steps, without a pause. A schedule allows twice as much in all. */
+/**
+ * How much time may pass between two steps of a task without an injected pause. A whole schedule allows twice as much.
+ */
 const slownessMs = 1000;
-/** More choices than a test needs: its tasks never end. */
+/** A schedule with this many choices fails, on the assumption that its tasks never end. */
 const choicesMax = 10_000;
 const idleTimersMax = 2000;
-/** Killed tasks that sleep more often keep trying forever. */
+/** The most times that a schedule wakes killed tasks from a sleep. Beyond that, they are assumed to retry forever. */
 const killedSleepsMax = 100;
-/** A test that goes on for this long after its tasks, without a request, may be waiting for a pool. */
+/**
+ * If a test makes no request for this long after its tasks have ended, it may be waiting for a connection that a killed
+ * task holds.
+ */
 const stuckTestMs = 250;
-/** How much of the work that tasks leave behind is scheduled. */
+/** The most steps and timers to schedule for background work that is still going after all tasks have returned. */
 const leftoverMax = { steps: 300, timers: 20 };
 /** How long a server may hold a request that has a timeout of its own, such as BLPOP. */
 const serverTimeoutMs = 10_000;
@@ -87,11 +95,11 @@ const serverTimeoutMs = 10_000;
 /**
  * Runs the tasks of a test once: one step at a time, or as a free run.
  *
- * The same choices must lead to the same steps, or the search would miss orders and a saved schedule would not repeat. Three
- * invariants ensure this. While `isRunning`, every step and timer of a task waits until it is chosen. Candidates are listed
- * only after `#settle`, when nothing can happen by itself, so they don't depend on the machine's speed. And only choices move
- * the tasks' clock. A task that goes on by itself anyway is recorded in `surprise`. A free run gives up the last two
- * invariants, and so can't be repeated.
+ * The same choices must lead to the same steps, or the search would miss orders and a saved schedule would not repeat.
+ * Three invariants ensure this. While `isRunning`, every step and timer of a task waits until it is chosen. Candidates
+ * are listed only after `#settle`, when nothing can happen by itself, so they don't depend on the machine's speed. And
+ * only choices move the tasks' clock. A task that continues without being chosen is recorded in `unscheduledProgress`. A free run
+ * gives up the last two invariants, and so can't be repeated.
  */
 export class Schedule implements TaskHost {
   readonly choices: Decision[] = [];
@@ -101,36 +109,42 @@ export class Schedule implements TaskHost {
   readonly time: VirtualTime;
   /** The time that sleeps and pauses have skipped while tasks ran. */
   skippedMs = 0;
-  /** Rejects if the tasks can't go on. */
+  /** A promise that rejects if the schedule fails, for example because its tasks hang. */
   readonly failure: Promise<never>;
   readonly format: ScheduleFormat;
   isRunning = false;
   isOver = false;
   usesSockets: boolean;
-  /** A task went on by itself while the process seemed idle, so the same choices needn't lead to the same steps. */
-  surprise:
+  /**
+   * Set if a task continued without being chosen while the process seemed idle. The same choices may then lead to
+   * different steps.
+   */
+  unscheduledProgress:
     { readonly task: Task; readonly afterMs: number; readonly isInCall: boolean } | undefined;
   fail!: (error: unknown) => void;
   readonly #settings: ScheduleSettings;
   readonly #freeRun: FreeRun | undefined;
   readonly #tasks: Task[] = [];
   readonly #repeat = new Map<Task, () => void>();
-  /** Requests whose reply will meet a failure. */
-  readonly #doomed = new Map<PendingRequest, Extract<ScheduleAction, { variant: unknown }>>();
-  /** Let the test go on with the results of tasks. */
+  /** The requests for which a kill or a lost reply will be injected once the server has answered. */
+  readonly #pendingFailures = new Map<
+    PendingRequest,
+    Extract<ScheduleAction, { variant: unknown }>
+  >();
+  /** Callbacks that resolve the promises of `run`, and so let the test continue with the results of its tasks. */
   readonly #answers: (() => void)[] = [];
   readonly #turns = new Turns();
   #failures: Failures;
   #isPassingTime = false;
   #changed: Task | undefined;
   #graceCount = 0;
-  /** How often only a timer could go on. */
+  /** The number of choices in which the only candidates were timers. */
   #idleCount = 0;
-  /** The time by which timers were early. */
+  /** The total time by which timers have fired early. */
   #earlyMs = 0;
-  /** What has happened since the last task ended. */
+  /** The steps and timers of background work since the last task ended. */
   #leftover = { steps: 0, timers: new Array<TaskTimer>(), idleMs: 0 };
-  /** The tasks whose work hasn't ended. The test may still stop it. */
+  /** The tasks whose background work exceeded `leftoverMax`. They are killed when the schedule ends. */
   readonly #endless = new Set<Task>();
   #driving: Promise<void> | undefined;
   #wakeCount = 0;
@@ -204,7 +218,7 @@ export class Schedule implements TaskHost {
     if (!isAgain) {
       this.#repeat.set(task, () => {
         const how = { restarts: false, isAgain: true, place };
-        // Whoever delivers a message twice doesn't care about the second answer.
+        // Ignore the outcome of the second run, as the sender of a duplicate message would.
         again = this.run(`${name} again`, job, how).catch(() => undefined);
       });
     }
@@ -261,11 +275,12 @@ export class Schedule implements TaskHost {
     const stopped = [...this.running, ...this.#endless];
     for (const task of stopped) await this.#kill(task).catch(() => undefined);
     this.#stopRunning();
-    // A connection that was busy can be reset only now.
+    // Settle repeatedly, because a connection that was busy can only be reset after its reply.
     for (let round = 0; round <= stopped.length; round += 1) {
       if (sockets.all.length > 0 || stopped.length > 0) await this.#settle().catch(() => undefined);
     }
-    // A killed task may hold a connection while it sleeps. Only now can't the test see what it does after the sleep.
+    // A killed task may hold a connection while it sleeps. Wake it only now, when the test can no longer see what it
+    // does next.
     while (this.#wakeKilled()) await this.#settle().catch(() => undefined);
   }
 
@@ -292,11 +307,14 @@ export class Schedule implements TaskHost {
     return false;
   }
 
-  /** The test itself may wait for the connection of a killed task. */
+  /**
+   * Frees the connections of killed tasks after a delay, in case the test itself is waiting for one of those
+   * connections.
+   */
   #wakeKilledLater(): void {
     const wake = () => {
       if (this.isOver || this.isRunning) return;
-      if (this.#settings.sockets.away.length > 0 || this.#wakeKilled()) this.#wakeKilledLater();
+      if (this.#settings.sockets.waiting.length > 0 || this.#wakeKilled()) this.#wakeKilledLater();
     };
     const mayHoldConnection = ({ state, hasReturned, checkouts }: Task) =>
       state === 'killed' && (!hasReturned || checkouts.size > 0);
@@ -343,13 +361,14 @@ export class Schedule implements TaskHost {
     });
   }
 
-  /** From now on, operations happen at once. */
+  /** Stops scheduling: releases all held operations, and lets later operations run at once. */
   #stopRunning(): void {
     if (this.isRunning) this.time.useRealClock();
     this.isRunning = false;
     this.#freeRun?.end();
     this.#settings.mocks.restoreFetch();
-    // Timers that were left behind and did nothing must not let the data expire that the test will look at.
+    // Take back the time that leftover timers skipped without any effect, so that data doesn't expire before the test's
+    // assertions.
     this.time.advance(-this.#leftover.idleMs);
     this.#leftover = { steps: 0, timers: [], idleMs: 0 };
     const callers = this.format.schedulesLeftovers ? this.#tasks : [];
@@ -358,11 +377,11 @@ export class Schedule implements TaskHost {
       if (call.state === 'made') this.#begin(call);
       this.#return(call, call.answer);
     }
-    this.#settings.sockets.letGo();
+    this.#settings.sockets.releaseRequests();
     for (const answer of this.#answers.splice(0)) answer();
   }
 
-  /** Lets one thing happen. False if there is nothing left to do. */
+  /** Chooses and takes one action. Returns false if there is nothing left to do. */
   async #step(): Promise<boolean> {
     await this.#settle();
     if (this.isOver) return false;
@@ -387,7 +406,7 @@ export class Schedule implements TaskHost {
     const hasGrace = this.#graceCount < this.#settings.grace.countMax;
     if (hasGrace && (await this.#giveGrace(candidates))) return true;
     if (this.choices.length >= choicesMax) throw endless(running, `${choicesMax} steps`);
-    // Otherwise the upkeep of a worker would hide that it waits forever.
+    // Without this limit, a worker's periodic timers would hide that it waits forever.
     if (this.#idleCount === idleTimersMax) throw endless(running, `${idleTimersMax} timers`);
     if (candidates.every(({ action }) => action.kind === 'fire')) this.#idleCount += 1;
     this.#settings.connectionUse.noteChoice(situation, candidates);
@@ -408,12 +427,12 @@ export class Schedule implements TaskHost {
       if (this.#freeRun === undefined) this.time.advance(1);
       await this.#take(action);
     } else {
-      loop.state = 'insists';
+      loop.state = 'continues';
       actingTask(action).isPolling = false;
     }
   }
 
-  /** Lets something happen in a free run, while other steps are on their way. */
+  /** Takes an action in a free run, without waiting for other steps in flight. */
   #takeAtOnce(action: ScheduleAction): void {
     this.choices.push({ candidates: [{ action, preemptions: 0, isFailure: false }], taken: 0 });
     this.#take(action).catch(this.fail);
@@ -423,18 +442,18 @@ export class Schedule implements TaskHost {
     const { activity, sockets } = this.#settings;
     do await settle(activity, sockets);
     while (
-      (this.#doomed.size > 0 && (await this.#meetFailures())) ||
+      (this.#pendingFailures.size > 0 && (await this.#injectFailures())) ||
       sockets.resetKilled() ||
       (this.isRunning && this.time.fireIncidental())
     );
   }
 
   /** Applies the kills and lost replies whose requests have taken effect. False if there is nothing to do. */
-  async #meetFailures(): Promise<boolean> {
-    for (const [request, { operation, connection, variant }] of this.#doomed) {
+  async #injectFailures(): Promise<boolean> {
+    for (const [request, { operation, connection, variant }] of this.#pendingFailures) {
       if (request.state !== 'answered') continue;
       const { task } = operation;
-      this.#doomed.delete(request);
+      this.#pendingFailures.delete(request);
       this.events.push({ kind: variant === 'kill' ? 'killed' : 'replyLost', task });
       if (variant === 'kill') await this.#kill(task);
       else connection.break(task);
@@ -471,7 +490,10 @@ export class Schedule implements TaskHost {
     };
   }
 
-  /** Whether a timer still fires when all tasks have ended. A library's long timers are for expiry and upkeep. */
+  /**
+   * Whether a timer should still fire after all tasks have ended. A library's long timers don't, because they only
+   * handle expiry and housekeeping.
+   */
   #outlivesTasks(timer: TaskTimer): boolean {
     const { owner, node, client, isSignal } = timer;
     if (isSignal || (node.repeats && this.#leftover.timers.includes(timer))) return false;
@@ -479,7 +501,7 @@ export class Schedule implements TaskHost {
     return !node.repeats && node.delayMs < slownessMs && (owner !== 'driver' || node.hasRef);
   }
 
-  /** Whether work that the tasks have left behind is to be scheduled. */
+  /** Whether to keep scheduling the background work that remains after all tasks have returned. */
   #hasLeftover([first]: readonly Candidate[]): boolean {
     if (first === undefined) return false;
     const { steps, timers } = this.#leftover;
@@ -490,7 +512,10 @@ export class Schedule implements TaskHost {
     return false;
   }
 
-  /** Waits a moment for tasks that are at no step. True if one went on. */
+  /**
+   * Waits briefly for running tasks that have no pending step, in case they await something that the hooks can't see.
+   * Returns true if a task continued.
+   */
   async #giveGrace(candidates: readonly Candidate[]): Promise<boolean> {
     const ready = candidates.flatMap(({ action }) =>
       action.kind === 'fire' ? [] : actingTask(action),
@@ -498,17 +523,17 @@ export class Schedule implements TaskHost {
     const queued = this.#settings.sockets.all.flatMap(({ queue }) =>
       queue.map(({ step }) => step?.task),
     );
-    const away = this.running.filter(
+    const stepless = this.running.filter(
       (task) => !task.isWaiting && !ready.includes(task) && !queued.includes(task),
     );
-    if (away.length === 0) return false;
+    if (stepless.length === 0) return false;
     if (await this.#awaitChange(this.#settings.grace.ms)) return true;
     this.#graceCount += 1;
-    for (const task of away) task.isWaiting = true;
+    for (const task of stepless) task.isWaiting = true;
     return false;
   }
 
-  /** Whether something happens by itself within this time. */
+  /** Waits up to `ms` for a task or a server to act without being chosen, and returns whether that happened. */
   async #awaitChange(ms: number): Promise<boolean> {
     const { activity, sockets } = this.#settings;
     const begunAt = realTime();
@@ -522,7 +547,11 @@ export class Schedule implements TaskHost {
       await this.#settle();
       const task = this.#changed as Task | undefined;
       if (task !== undefined) {
-        this.surprise = { task, afterMs: realTime() - begunAt, isInCall: callers.includes(task) };
+        this.unscheduledProgress = {
+          task,
+          afterMs: realTime() - begunAt,
+          isInCall: callers.includes(task),
+        };
       }
       const hasTraffic = traffic() !== trafficBefore || this.events.length > eventCount;
       if (task !== undefined || hasTraffic) return true;
@@ -573,7 +602,7 @@ export class Schedule implements TaskHost {
   #noteTurn(action: ScheduleAction): void {
     const task = actingTask(action);
     const previous = this.#freeRun === undefined ? this.events.at(-1) : undefined;
-    // A call is blocked if another task goes on before it is answered.
+    // The diagram marks a call as blocked if another task takes a step before the call is answered.
     if (previous?.kind === 'begin' && previous.operation.state === 'begun') {
       const { operation } = previous;
       operation.wasBlocked =
@@ -615,7 +644,7 @@ export class Schedule implements TaskHost {
     }
     if (variant === 'kill' || variant === 'loseReply') {
       this.#spend(variant === 'kill' ? 'kills' : 'lostReplies');
-      this.#doomed.set(request, action);
+      this.#pendingFailures.set(request, action);
     }
     request.isLate = variant !== 'plain';
     connection.advance({ commitsLate: variant === 'lateCommit' });
@@ -625,7 +654,7 @@ export class Schedule implements TaskHost {
     const ms = Math.max(0, Math.ceil(timer.dueAt - this.time.now));
     const isEarly = this.choices.at(-1)?.candidates.some(({ action }) => action.kind !== 'fire');
     if (isEarly === true && ms <= slownessMs) this.#earlyMs += ms;
-    // A free run must not go on before the servers' data has aged.
+    // Keep a free run from releasing steps until the servers' data has been aged.
     this.#isPassingTime = true;
     if (ms > 0) await this.#passTime(ms);
     this.#isPassingTime = false;
@@ -643,7 +672,7 @@ export class Schedule implements TaskHost {
     if (isLeftover) this.#leftover.idleMs += ms;
     else this.skippedMs += ms;
     sockets.passTime(ms, isLeftover ? 'before the next step' : 'now');
-    if (sockets.away.length > 0) await settle(this.#settings.activity, sockets);
+    if (sockets.waiting.length > 0) await settle(this.#settings.activity, sockets);
   }
 }
 

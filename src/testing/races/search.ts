@@ -3,26 +3,32 @@ import type { TaskOperation } from './task.ts';
 import { randomInteger } from '../../base/random.ts';
 import type { Access } from './access.ts';
 
-/** The choices with which a schedule begins: those of an earlier one up to `at`, and there another candidate. */
+/**
+ * The first choices of a schedule: it repeats an earlier schedule up to the choice `at`, and takes another candidate
+ * there.
+ */
 interface SchedulePrefix {
   readonly earlier: readonly number[];
   readonly at: number;
   readonly candidate: number;
   readonly preemptions: number;
-  /** The hash of the candidates that the earlier schedule had up to there. */
+  /**
+   * A hash of the candidates that the earlier schedule had up to `at`. It shows whether the repetition was
+   * deterministic.
+   */
   readonly hash: number;
-  /** The name of the loop on which the other candidate insists. */
+  /** If the new candidate keeps running a loop instead of yielding, the name of that loop. */
   readonly loop?: string | undefined;
 }
 
-/** Runs one schedule with these first choices. It then takes the first candidate each time. */
+/** Runs one schedule that begins with the given choices, and then always takes the first candidate. */
 export type RunSchedule = (prefix: readonly number[]) => Promise<readonly Decision[]>;
 
 /**
- * Runs every schedule with a bounded number of preemptions once. Those with few interruptions come first, and among them
- * those that interrupt a task just before an operation that conflicts with another task's. This only orders: none is skipped.
- *
- * Of the schedules that insist on a loop without an end, only the first runs: the others would repeat it to no effect.
+ * Runs every schedule with a bounded number of preemptions once. Those with few interruptions come first, and among
+ * them those that interrupt a task just before an operation that conflicts with another task's. This ranking skips no
+ * schedule. The one exception is an endless loop: once a schedule has kept running it, other schedules that would do
+ * the same are dropped.
  *
  * Source: Musuvathi & Qadeer, "Iterative context bounding for systematic testing of multithreaded programs", PLDI 2007.
  */
@@ -61,19 +67,19 @@ export class SystematicSearch {
     const choices = at < 0 ? [] : [...earlier.slice(0, at), candidate];
     const isRepeated = (made: readonly Decision[]) => at < 0 || hashesOf(made)[at] === hash;
     let made = await this.#run(choices);
-    // A driver may have asked something of a new connection.
+    // Retry once if the steps differed: a driver may have sent extra requests on a new connection.
     if (!isRepeated(made)) made = await this.#run(choices);
     this.isRepeatable &&= isRepeated(made);
     this.count += 1;
     this.pendingCount -= 1;
-    const insisted = made[at]?.candidates[candidate]?.loop;
-    if (insisted?.state === 'endless') return void this.#endlessLoops.add(insisted.name);
+    const continued = made[at]?.candidates[candidate]?.loop;
+    if (continued?.state === 'endless') return void this.#endlessLoops.add(continued.name);
     const taken = made.map((decision) => decision.taken);
     const hashes = hashesOf(made);
     const delays = new Delays(made);
     for (let index = at + 1; index < made.length; index += 1) {
       made[index]?.candidates.forEach((other, candidate) => {
-        if (candidate === 0 || other.isMoot === true) return;
+        if (candidate === 0 || other.isRedundant === true) return;
         const spent = preemptions + other.preemptions;
         if (spent > this.#preemptionsMax) return void (this.isBounded = true);
         const hash = hashes[index] ?? 0;
@@ -96,7 +102,10 @@ export class SystematicSearch {
   }
 }
 
-/** By how many ranks an interruption is put off, by how the interrupted operation relates to those of other tasks. */
+/**
+ * How many ranks later a preemption is tried, depending on how closely the interrupted operation conflicts with another
+ * task's operations.
+ */
 const delayFor = { sameRow: 1, sameTarget: 2, noConflict: 3 };
 
 /** Ranks the alternatives to the choices of one schedule. */
@@ -117,7 +126,8 @@ class Delays {
       return 1 + this.#conflictOf(action.operation);
     }
     const interrupted = this.#actions[index] as ScheduleAction;
-    // A wrapped call can be interrupted on both sides of the code that leads to it. One of the two nearly always suffices.
+    // A task can be preempted after its previous call returns or just before this call begins. The first nearly always
+    // suffices, so the second comes last.
     if (interrupted.kind === 'begin') return 1 + delayFor.noConflict;
     const task = actingTask(interrupted);
     const next = this.#actions.find(
@@ -139,7 +149,7 @@ class Delays {
   }
 }
 
-/** The operation that an action lets take effect. */
+/** The call or request that takes effect in an action, if any. */
 export function effectOf(action: ScheduleAction): TaskOperation | undefined {
   return action.kind === 'begin' || action.kind === 'send' ? action.operation : undefined;
 }
@@ -162,7 +172,7 @@ function delayBetween(
   return mayMeet ? delayFor.sameRow : delayFor.sameTarget;
 }
 
-/** For each choice, a hash of whose candidates there were up to it. */
+/** For each choice, a hash of the tasks that had candidates in all choices up to and including that choice. */
 function hashesOf(made: readonly Decision[]): readonly number[] {
   let hash = 0;
   return made.map(({ candidates }) => {

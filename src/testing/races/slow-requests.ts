@@ -5,22 +5,33 @@ import { ownTask } from './task.ts';
 import { ownerOf } from './timers.ts';
 import { withoutValues } from './wire/wire-notes.ts';
 
-/** A request is slow if it has taken this long each time, and this long in all. A busy machine delays requests only now and then. */
+/**
+ * A request counts as slow if it took at least `each` every time, and `all` in total. A busy machine delays requests
+ * only occasionally.
+ */
 const slowMs = { each: 50, all: 200 };
-/** Several requests of a task are slow together if each has always taken this long, and they have this sum. */
+/**
+ * Several requests of one task count as slow together if each always took at least `each`, and they add up to `sum`.
+ */
 const seriesMs = { each: 20, sum: 100 };
 
 interface Sample {
   readonly label: string;
-  /** Undefined if requests of all tasks count. */
+  /** The task that sent the request. Undefined if the sample covers all tasks. */
   readonly task: string | undefined;
   readonly count: number;
   readonly minMs: number;
 }
 
-/** Finds requests that really take long. In a schedule they take no time, so no lease or timer of the tasks ends meanwhile. */
+/**
+ * Finds requests that are slow in real time. A schedule's clock stands still during a request, so it misses the leases
+ * and timers that would expire meanwhile.
+ */
 export class SlowRequests {
-  /** By the task, the request without its values, and how many such requests came before it. A suspect also has one by its values. */
+  /**
+   * The durations of requests. The key is the task, the request without its values, and how many such requests came
+   * before. A request that seems slow also has a sample keyed by its exact text.
+   */
   readonly #samples = new Map<string, Sample>();
   #hasSuspects = false;
   /** Whether code other than a driver has read the clock or set a timer in a task. */
@@ -39,14 +50,20 @@ export class SlowRequests {
     return slow !== undefined && this.#usesTime ? [slowRequest(slow.label, slow.minMs)] : [];
   }
 
-  /** The running code reads `Date`. Finding out whose code it is costs a stack trace, so that waits for a suspect. */
+  /**
+   * Records that the running code reads the clock. Identifying that code costs a stack trace, so this does nothing
+   * until a request has seemed slow.
+   */
   noteClockRead(): void {
     if (this.#usesTime || !this.#hasSuspects || ownTask() === undefined) return;
     const file = callers()[0]?.file ?? 'node:';
     this.#usesTime = !file.startsWith('node:') && ownerOf(file) !== 'driver';
   }
 
-  /** Looks at a schedule that has ended. In a free run, a request may have waited for a lock, so it makes no new suspect. */
+  /**
+   * Records the durations of a finished schedule's requests. A free run only updates existing samples, because its
+   * requests may have waited for locks.
+   */
   noteActions(actions: readonly ScheduleAction[], hasOwnTimers: boolean, isFree: boolean): void {
     this.#usesTime ||= hasOwnTimers;
     const counts = new Map<string, number>();
@@ -55,14 +72,15 @@ export class SlowRequests {
       if (action.kind !== 'send') continue;
       const { operation, request, connection } = action;
       const { task, label, wasBlocked } = operation;
-      // The handlers of this process have the tasks' clock, and steps of their own.
+      // Skip HTTP servers in this process: their handlers use the tasks' clock, and have steps of their own.
       if (request.durationMs === undefined || wasBlocked || connection.server.isOwn) continue;
       const kind = `${task.name} ${withoutValues(label)}`;
       counts.set(kind, (counts.get(kind) ?? 0) + 1);
       const { durationMs } = request;
       const key = `${kind} ${counts.get(kind)}`;
       if (!isFree || this.#samples.has(key)) this.#add(key, { label, task: task.name }, durationMs);
-      // It may be slow only for the task that has won a lease.
+      // Also sample by the exact request and the previous result: a request may be slow only for the task that has won
+      // a lease.
       const exact = `${label} ${lastResults.get(task) ?? ''}`;
       if ((!isFree && durationMs >= slowMs.each) || this.#samples.has(exact))
         this.#add(exact, { label, task: undefined }, durationMs);

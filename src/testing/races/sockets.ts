@@ -28,11 +28,14 @@ import {
   type Task,
 } from './task.ts';
 
-/** How long a new connection may be silent, or an old one take to close, before it counts as idle. */
+/**
+ * How long to wait for a new connection's first request, or for a closing connection to close, before treating it as
+ * idle.
+ */
 const silenceMs = 200;
 /** If the server can't be asked, a request that may wait counts as blocked after this time. */
 const assumedBlockedMs = { lock: 500, data: 50 };
-/** An unfinished response of another process is a stream once it has taken this long. */
+/** An unfinished HTTP response from another process is treated as a stream once it has taken this long. */
 const streamAfterMs = 1000;
 /** The channel on which Node's HTTP servers announce a request. */
 const requestChannel = 'http.server.request.start';
@@ -48,7 +51,7 @@ interface Served {
   inputLength: number;
 }
 
-/** The client sockets of this process, during a search. */
+/** Intercepts all client sockets of this process during a search, so that their requests can be scheduled. */
 export class Sockets {
   /** Whether to look for a transaction that is begun through a pool, which costs a stack trace. */
   checksPools = false;
@@ -58,13 +61,21 @@ export class Sockets {
   readonly #connections = new Map<Socket, HeldConnection>();
   readonly #servers = new Map<string, Server>();
   readonly #served = new Map<HeldConnection, Served>();
-  /** The version of the server at which a connection was last known to be blocked. */
+  /** For each blocked connection, the server's `version` when the server last confirmed the block. */
   readonly #blockedAt = new WeakMap<HeldConnection, number>();
-  /** Sockets that are no longer looked at, with the name of what they speak. Null if they are harmless. */
+  /**
+   * Sockets whose traffic isn't scheduled. Each maps to the name of its protocol for a note, or to null if it needs no
+   * note.
+   */
   readonly #unscheduled = new WeakMap<Socket, string | null>();
-  /** The sockets that were opened during the search. One tells its port only once it has connected, and never its path. */
+  /**
+   * Where each socket that was opened during the search connects to. A socket itself reports its port only once
+   * connected, and never its path.
+   */
   readonly #destinations = new WeakMap<Socket, Destination>();
-  /** Sockets whose first request fits these protocols. The answer leaves one. */
+  /**
+   * For a socket whose first request fits several protocols, those protocols. The server's reply narrows them to one.
+   */
   readonly #candidates = new WeakMap<Socket, readonly WireProtocol[]>();
   /** The blocked requests of killed tasks whose server has been asked to give up. */
   readonly #interrupted = new WeakSet<PendingRequest>();
@@ -110,8 +121,11 @@ export class Sockets {
     return this.#wireState.clock().passedMs;
   }
 
-  /** The connections whose request or question is on its way, unless a server of this process has stopped at a step. */
-  get away(): readonly HeldConnection[] {
+  /**
+   * The connections that are waiting for their server or are closing. A request doesn't count if its handler runs in
+   * this process and is waiting for the scheduler.
+   */
+  get waiting(): readonly HeldConnection[] {
     return this.all.filter((connection) => {
       return connection.socket.destroyed || (connection.isBusy && !this.#isServed(connection));
     });
@@ -129,19 +143,18 @@ export class Sockets {
   }
 
   /**
-   * Whether the servers hold the requests of all these connections until a task goes on.
-   *
-   * @param waitedMs - Decides only if a server can't be asked.
+   * Whether the requests of all these connections are blocked in their servers until another task takes a step.
+   * @param waitedMs - How long the requests have waited. Only used if a server can't be asked.
    */
-  async areBlocked(away: readonly HeldConnection[], waitedMs: number): Promise<boolean> {
-    if (waitedMs > streamAfterMs && away.some((one) => one.startStream())) return false;
+  async areBlocked(waiting: readonly HeldConnection[], waitedMs: number): Promise<boolean> {
+    if (waitedMs > streamAfterMs && waiting.some((one) => one.startStream())) return false;
     const mayWait = ({ queue: [first], socket, isClosing }: HeldConnection) => {
       const isAwaited = first?.timeout?.hasExpired === true || socket.destroyed || isClosing;
       return first?.state === 'sent' && first.wire.waitsFor !== undefined && !isAwaited;
     };
-    if (!away.every(mayWait)) return false;
-    for (const server of new Set(away.map(({ server }) => server))) {
-      const waiters = away.filter((connection) => connection.server === server);
+    if (!waiting.every(mayWait)) return false;
+    for (const server of new Set(waiting.map(({ server }) => server))) {
+      const waiters = waiting.filter((connection) => connection.server === server);
       const { version } = server;
       if (waiters.every((waiter) => this.#blockedAt.get(waiter) === version)) continue;
       const isBlocked = (await this.#askServer(waiters)) ?? this.#assumeBlocked(waiters, waitedMs);
@@ -149,9 +162,9 @@ export class Sockets {
       if (!isBlocked || server.version !== version) return false;
       for (const waiter of waiters) this.#blockedAt.set(waiter, version);
     }
-    if (!away.every(({ isBusy }) => isBusy)) return false;
-    for (const connection of away) this.#noteBlocked(connection);
-    return away.every(mayWait);
+    if (!waiting.every(({ isBusy }) => isBusy)) return false;
+    for (const connection of waiting) this.#noteBlocked(connection);
+    return waiting.every(mayWait);
   }
 
   #noteBlocked(connection: HeldConnection): void {
@@ -164,7 +177,10 @@ export class Sockets {
     if (timeout !== undefined) request.timeout?.start(timeout, () => this.#interrupt(connection));
   }
 
-  /** Makes a server give up on the request that it holds. False if no other connection can ask for that. */
+  /**
+   * Makes a server cancel a blocked request. Returns false if there is no idle connection through which to ask for
+   * that.
+   */
   async #interrupt({ session: { id }, server }: HeldConnection): Promise<boolean> {
     const via = this.all.find((other) => other.isIdle && other.server === server);
     if (via === undefined || id === undefined) return false;
@@ -177,9 +193,12 @@ export class Sockets {
     return connection.session.isStreaming === true && !this.#served.has(connection);
   }
 
-  /** Whether another process may send something by itself: the end of a blocking command, or more of a stream. */
+  /**
+   * Whether another process may send data without any further step: the reply to a blocking command, or more of a
+   * stream.
+   */
   get awaitsServer(): boolean {
-    const isBlocked = this.away.some(({ queue }) => queue[0]?.wire.waitsFor === 'data');
+    const isBlocked = this.waiting.some(({ queue }) => queue[0]?.wire.waitsFor === 'data');
     return isBlocked || this.all.some((one) => this.#isForeignStream(one));
   }
 
@@ -193,7 +212,7 @@ export class Sockets {
 
   #assumeBlocked(waiters: readonly HeldConnection[], waitedMs: number): boolean {
     const locked = waiters.find(({ queue }) => queue[0]?.wire.waitsFor === 'lock');
-    // Without another connection there is no other task whose lock it could wait for.
+    // If there is no idle connection to the server, no other task can hold the lock that the request would wait for.
     const isAlone = !this.all.some((other) => other.server === locked?.server && !other.isBusy);
     if (locked === undefined) return waitedMs >= assumedBlockedMs.data;
     if (isAlone || waitedMs < assumedBlockedMs.lock) return false;
@@ -202,8 +221,8 @@ export class Sockets {
   }
 
   /**
-   * Starts a round trip on each listening connection that a step may have notified, and a stream for each response that a
-   * server of this process has left unfinished. False if there is neither.
+   * Flushes pending notifications: pings each listening connection that a step may have notified. Also turns an
+   * unfinished response of a server in this process into a stream. Returns false if there was nothing to do.
    */
   collectNotifications(): boolean {
     if (this.all.some((one) => one.isBusy && this.#isServed(one) && one.startStream())) return true;
@@ -219,7 +238,7 @@ export class Sockets {
     return listeners.length > 0;
   }
 
-  /** Lets the data of the servers age: at once, or before the next step that could see it. */
+  /** Ages the servers' data by `ms`, either at once or before the next step that could see the data. */
   passTime(ms: number, when: 'now' | 'before the next step'): void {
     const clock = this.#wireState.clock();
     clock.passedMs += ms;
@@ -231,9 +250,13 @@ export class Sockets {
     }
   }
 
-  /** Starts to do to the connections of killed tasks what the death of a process would do. False if that is done. */
+  /**
+   * Starts to reset the sessions of killed tasks, as a server does when a client process dies. Returns false if no
+   * session is left to reset.
+   */
   resetKilled(): boolean {
-    // The server finishes a statement that is on its way before it notices.
+    // Skip busy connections: a real server also finishes the running statement before it notices that the client is
+    // gone.
     const abandoned = this.all.filter(({ user, isBusy }) => user?.state === 'killed' && !isBusy);
     for (const connection of abandoned) {
       const { user } = connection;
@@ -245,7 +268,7 @@ export class Sockets {
         connection.server.version += 1;
       });
     }
-    // A blocking command would take what is meant for another task.
+    // Cancel a killed task's blocking command, such as BLPOP, or it would consume data that is meant for another task.
     const waiting = this.all.find(({ user, queue: [first] }) => {
       const isBlocked = first?.state === 'sent' && first.step?.wasBlocked === true;
       return (
@@ -262,14 +285,15 @@ export class Sockets {
     return abandoned.length > 0 || waiting !== undefined;
   }
 
-  /** Lets everything go that waits for its turn, when the tasks are over. */
-  letGo(): void {
+  /** Releases all held requests, once the tasks have ended. */
+  releaseRequests(): void {
     for (const server of this.#servers.values()) server.lagMs = 0;
     const clock = this.#wireState.clock();
     clock.passedMs -= clock.idleMs;
     clock.idleMs = 0;
     for (const connection of this.all) {
-      // A blocked request may be answered during a later schedule, which doesn't know its task.
+      // Detach requests from their steps: a blocked request may be answered during a later schedule, which doesn't know
+      // its task.
       for (const request of connection.queue) {
         if (request.step?.task.state !== 'killed') request.step = undefined;
       }
@@ -315,20 +339,24 @@ export class Sockets {
     return true;
   }
 
-  /** The connection that takes these bytes. Undefined if they go to the server unseen. */
+  /**
+   * The intercepted connection for a socket that writes these bytes, created on its first request. Undefined if the
+   * bytes should go to the server unscheduled.
+   */
   #connectionOf(socket: Socket, bytes: Buffer): HeldConnection | undefined {
     const known = this.#connections.get(socket);
     const isNew = known === undefined && !this.#unscheduled.has(socket);
     const candidates = isNew ? wireProtocols : known === undefined ? [] : [known.protocol];
     const upkept = candidates.find(({ isUpkeep }) => isUpkeep?.(bytes));
     if (upkept === mongodbProtocol) {
-      // A monitor's replies never end.
+      // Never schedule the MongoDB driver's monitoring connection: the server keeps replying to it forever.
       if (known !== undefined) this.#forget(known);
       this.#silent.delete(socket);
       this.#unscheduled.set(socket, null);
       return undefined;
     }
-    // After a request for TLS, another socket takes over, or this one goes on if the server declines.
+    // A request to start TLS opens no connection here: a TLS socket takes over, or this socket continues if the server
+    // declines.
     if (known !== undefined || upkept !== undefined) return known;
     for (const other of this.#silent) {
       const isSame = other.localPort === socket.localPort && other.localPort !== undefined;
@@ -346,7 +374,10 @@ export class Sockets {
     return undefined;
   }
 
-  /** Keeps the protocols that the socket's earlier answer, or another connection to its server, leaves possible. */
+  /**
+   * Narrows the protocols that fit a request, using the server's earlier reply on this socket or another connection to
+   * the same server.
+   */
   #narrowed(socket: Socket, fitting: readonly WireProtocol[]): readonly WireProtocol[] {
     const isSameServer = ({ socket: other }: HeldConnection) =>
       socket.remotePort !== undefined && this.#addressOf(other) === this.#addressOf(socket);
@@ -360,7 +391,7 @@ export class Sockets {
     const host = currentHost();
     if (speaks === null || host?.isRunning !== true || !host.format.schedulesRequests) return;
     const context = currentContext();
-    // A wrapped call is a step, whatever it speaks.
+    // Traffic inside a wrapped call needs no note about its protocol, because the call itself is a step.
     const port = this.#portOf(socket);
     if (typeof context !== 'object' || context.client === undefined) {
       host.note(unknownProtocol(ownTask()?.name, port, speaks));
@@ -448,7 +479,7 @@ export class Sockets {
       const candidates = this.#candidates.get(socket) ?? [];
       const answered = candidates.filter(({ matchesAnswer }) => matchesAnswer?.(bytes));
       if (candidates.length > 1 && answered.length === 1) this.#candidates.set(socket, answered);
-      // A connection that has subscribed before the search may never write again.
+      // Recognize a connection by its notifications too: if it subscribed before the search, it may never write again.
       const protocol = wireProtocols.find(({ matchesNotification }) =>
         matchesNotification?.(bytes),
       );
@@ -462,7 +493,10 @@ export class Sockets {
     return connection !== undefined;
   }
 
-  /** A server of this process has got a request: its handler goes on as the task that has sent it. */
+  /**
+   * Called when an HTTP server in this process receives a request. Runs the request's handler in the context of the
+   * task that sent the request.
+   */
   readonly #onServed = (message: unknown): void => {
     const { request } = message as { request: IncomingMessage };
     const { remotePort } = request.socket;
@@ -493,7 +527,7 @@ export class Sockets {
   }
 }
 
-/** MongoDB doesn't say that a cursor waits for changes. */
+/** Whether a request is a MongoDB cursor that may be waiting for new data. The server doesn't report such waits. */
 function isTailing(protocol: WireProtocol, waitsFor: 'lock' | 'data' | undefined): boolean {
   return protocol === mongodbProtocol && waitsFor === 'data';
 }

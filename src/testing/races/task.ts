@@ -9,61 +9,64 @@ import type { Access } from './access.ts';
 /** A request on a socket, or a call of a wrapped client: a row of a diagram. */
 export interface TaskOperation {
   readonly task: Task;
-  /** The statement or call, with its arguments as they were. */
+  /** The statement or call, with its arguments as they were when it was made. */
   readonly label: string;
   readonly access: Access | undefined;
   readonly place: CallSite | undefined;
-  /** Its result as text. Empty until it is answered, and if there is nothing to show. */
+  /** The operation's result as text. Empty until it is answered, and if there is nothing to show. */
   result: string;
-  /** Whether it had to wait for another task, as for a lock. */
+  /** Whether the operation had to wait for another task, for example for a lock. */
   wasBlocked: boolean;
 }
 
-/** A call that a task makes, and that its schedule lets happen. */
+/** A task's call of a wrapped client. The schedule decides when the call takes effect and when it returns. */
 export interface Call {
   readonly label: string;
   readonly access?: Access;
   readonly place: CallSite | undefined;
-  /** Lets it take effect. It may return a promise of its result. Without it, the caller only waits for its turn. */
+  /** Performs the call, and returns its result or a promise of it. If absent, the caller only waits for its turn. */
   readonly begin?: () => unknown;
-  /** Whether it can take effect now. By default, always. */
+  /** Whether the call can take effect now. Default: always. */
   readonly isEnabled?: () => boolean;
-  /** Closes the connection on which it was made, as a network does that loses the reply. */
+  /** Closes the connection on which the call was made, to simulate a network failure that loses the reply. */
   readonly disconnect?: () => Promise<void>;
 }
 
-/** A call on its way: `made`, then `begun`, then `answered`. Then the schedule hands the result to the caller. */
+/**
+ * A call in progress. Its state goes from `made` to `begun` to `answered`, and then the schedule returns the result to
+ * the caller.
+ */
 export interface PendingCall extends TaskOperation {
   readonly call: Call;
-  /** Lets the caller continue with this. */
+  /** Settles the caller's promise with the given result. */
   readonly settle: (answer: Promise<unknown>) => void;
   state: 'made' | 'begun' | 'answered';
-  /** Resolved or rejected once it is answered. */
+  /** The call's result. It has settled once the state is `answered`. */
   answer: Promise<unknown>;
   hasFailed: boolean;
 }
 
 /** What tasks, and the hooks that watch them, need of their schedule. */
 export interface TaskHost {
-  /** Whether operations wait for their turn. Before and after the tasks, they happen at once. */
+  /** Whether operations are being scheduled. Before the tasks start and after they end, operations run at once. */
   readonly isRunning: boolean;
   /** Whether the test has ended, so that the schedule only stops the tasks that still run. */
   readonly isOver: boolean;
-  /** The latest format, unless a saved schedule is repeated. */
+  /** The rules for numbering candidates: the latest format, unless a saved schedule is being repeated. */
   readonly format: ScheduleFormat;
-  /** Whether a task has used a socket, so that a killed one must unwind and return its connections. */
+  /** Whether any task has used a socket. If so, a killed task must keep running to return its connections. */
   usesSockets: boolean;
   /** The number of choices so far. */
   readonly stepCount: number;
-  /** The task to which an operation belongs if its context names none. */
+  /** The task to attribute an operation to if its asynchronous context has no task. */
   fallbackTask(): Task;
-  /** A task has made an operation, got an answer, set a timer, or ended. */
+  /** Tells the schedule that a task has started an operation, received an answer, set a timer or ended. */
   noteChange(task: Task): void;
-  /** Code that no task has started makes this request. See {@link isOutside}. */
+  /** Records a request from background code that no task started. See {@link isOutside}. */
   noteOutsider(label: string): void;
-  /** Sets a timer of a task for a timeout that a server keeps. Returns a function that clears it. */
+  /** Simulates a server's timeout as a timer of a task. Returns a function that clears the timer. */
   setTimer(task: Task, delayMs: number, callback: () => void): () => void;
-  /** Names something in the result, once for each topic. */
+  /** Adds a note to the search's result, unless it already has a note on that topic. */
   note(note: SearchNote): void;
   /** Ends the schedule with an error. */
   fail(error: unknown): void;
@@ -75,26 +78,29 @@ export const killedMessage = 'Faultline has killed this task.';
 /** One of the activities that run at the same time, such as a request, a job or a process. */
 export class Task {
   readonly name: string;
-  /** Counts the tasks of a schedule from 0. */
+  /** The task's index in its schedule, in the order of starting. */
   readonly index: number;
   readonly host: TaskHost;
-  /** A task that has ended may have left work behind. */
+  /** `ended` means that the task's function has returned. Work that it didn't await may still be running. */
   state: 'running' | 'ended' | 'killed' = 'running';
-  /** Whether its function has returned or thrown. That of a killed task still runs its `finally` blocks. */
+  /**
+   * Whether the task's function has returned or thrown. A killed task's function may still be running its `finally`
+   * blocks.
+   */
   hasReturned = false;
-  /** The last known line of its code. */
+  /** The last known source line of the task. */
   place: CallSite | undefined;
-  /** Whether it only repeats itself, and so lets the others go first. */
+  /** Whether the task seems to be polling, so that the other tasks go first. */
   isPolling = false;
-  /** The number of the choice that last let it go on. */
+  /** The number of the choice in which the task last took a step. */
   steppedAt = 0;
-  /** Whether it was given time to go on by itself, and didn't. */
+  /** Whether the task didn't continue during a grace period, so the scheduler needn't wait for it again. */
   isWaiting = false;
   readonly calls: PendingCall[] = [];
   readonly loops: LoopFinder;
-  /** The real connections that it has taken from pools and not returned, each with a function that closes it. */
+  /** The real connections that the task has taken from pools and not returned, each with a function that closes it. */
   readonly checkouts = new Map<object, () => void>();
-  /** Cleanup that a kill has skipped, and that may close a real connection. It runs when the test no longer looks. */
+  /** Cleanup calls that a kill has skipped, and that may close real connections. They run after the test has ended. */
   readonly postponed: (() => unknown)[] = [];
   readonly #atKill = new Set<() => void | Promise<void>>();
 
@@ -129,21 +135,26 @@ export class Task {
   }
 
   /**
-   * Counts an operation whose result the task gets.
-   *
-   * @param content - The bytes of a request and its reply. A call has only its label and result.
+   * Records the result of one of the task's operations, to detect polling.
+   * @param content - The bytes of a request and its reply. For a wrapped call, its label and result are used instead.
    */
   noteResult({ label, result }: TaskOperation, content?: Omit<RoundTrip, 'text'>): void {
     const roundTrip = { text: `${label}\n${result}`, request: label, reply: result, ...content };
     this.isPolling = this.host.format.detectPolling(this, roundTrip);
   }
 
-  /** Whether it goes on to poll, unless another task changes something. */
+  /**
+   * Whether the task is in a loop that is treated as polling, so it will repeat itself until another task changes
+   * something.
+   */
   get isInYieldingLoop(): boolean {
-    return (this.loops.loop?.state ?? 'insists') !== 'insists';
+    return (this.loops.loop?.state ?? 'continues') !== 'continues';
   }
 
-  /** Stops its calls for good, and closes the real connections that wrapped clients have given it. */
+  /**
+   * Kills the task: its pending calls never complete, and its {@link atKill} callbacks run, which close its real
+   * connections.
+   */
   async kill(): Promise<void> {
     this.state = 'killed';
     const calls = this.calls.splice(0);
@@ -151,7 +162,7 @@ export class Task {
     await Promise.all([...this.#atKill].map(async (close) => close()));
   }
 
-  /** Has something done when the task is killed. Returns a function that takes this back. */
+  /** Registers a callback to run when the task is killed. Returns a function that unregisters it. */
   atKill(close: () => void | Promise<void>): () => void {
     this.#atKill.add(close);
     return () => void this.#atKill.delete(close);
@@ -164,26 +175,29 @@ export class Task {
 
 /** A call of a wrapped client, while the client's own code runs. */
 export interface ClientCall {
-  /** The client has written to a socket whose requests are steps. */
+  /** Called when the client writes to a socket whose requests are already steps. */
   readonly noteRequest?: () => void;
-  /** Set if the call is no step: it has returned without waiting for its turn, or it is an effect of `onKill`. */
+  /** Set if the call isn't a step: either it returned synchronously, or it is an effect of `onKill`. */
   kind?: 'synchronous' | 'kill effect';
-  /** How many of its timers have fired as part of its step. */
+  /** How many timers the call has set that fired as part of its step, as simulated latency. */
   timerCount: number;
 }
 
-/** Whose code runs: a task's, that of a client on behalf of a task, or the scheduler's. Undefined in the test itself. */
+/**
+ * The owner of the running code: a task, a wrapped client on behalf of a task, or the scheduler. Undefined for the
+ * test's own code.
+ */
 export type TaskContext =
   { readonly task: Task; readonly client?: ClientCall } | 'scheduler' | undefined;
 
-// There is one for all schedules: each that was ever used makes every later promise slower.
-// Code that was started before the search has no store.
+// Holds the context of the running code. All schedules share one storage, because each `AsyncLocalStorage` ever used
+// slows down later promises. Code that was started before the search has no store.
 const contexts = new AsyncLocalStorage<TaskContext | 'test'>();
 let host: TaskHost | undefined;
-/** The number of timers that have just woken the test's own code, after running beside the tasks. */
+/** The number of the test's own timers that have just fired after overlapping with the tasks. */
 let strayTimerCount = 0;
 
-/** Makes a schedule the one to which the hooks report. */
+/** Sets the schedule to which the hooks report. */
 export function setHost(next: TaskHost | undefined): void {
   host = next;
 }
@@ -193,20 +207,26 @@ export function currentHost(): TaskHost | undefined {
   return host;
 }
 
-/** The context of the running code. A library's own loops may have kept that of an earlier schedule, which counts as none. */
+/**
+ * The context of the running code. A library's long-lived loop may still carry the context of an earlier schedule,
+ * which counts as no context.
+ */
 export function currentContext(): TaskContext {
   const context = contexts.getStore();
   if (context === 'test') return undefined;
   return typeof context === 'object' && context.task.host !== host ? undefined : context;
 }
 
-/** The task that the context of the running code names, also inside a client. */
+/** The task in whose context the code is running, even inside a wrapped client. */
 export function ownTask(): Task | undefined {
   const context = currentContext();
   return typeof context === 'object' ? context.task : undefined;
 }
 
-/** The task whose step a call is. Undefined if it happens at once: before and after the tasks, and inside clients. */
+/**
+ * The task that a call made now would be a step of. Undefined if the call should run at once: before and after the
+ * tasks, and inside wrapped clients.
+ */
 export function callingTask(): Task | undefined {
   const context = currentContext();
   if (host === undefined || context === 'scheduler' || context?.client) return undefined;
@@ -225,16 +245,22 @@ export function enterContext(context: TaskContext): void {
   contexts.enterWith(context ?? 'test');
 }
 
-/** Whether the running code goes on by itself, as a poller does that was started before the tasks. */
+/**
+ * Whether the running code is background code that belongs to no task, such as a poller that was started before the
+ * tasks.
+ */
 export function isOutside(): boolean {
   const context = contexts.getStore();
   return context === undefined || (context === 'test' && strayTimerCount > 0);
 }
 
-/** Runs the callback of a timer that the test has set, but that was pending while tasks ran. */
+/**
+ * Runs a timer's callback as background code. Used for a timer that the test set, and that was pending while tasks ran.
+ */
 export function runOutside(callback: () => void, repeats: boolean): void {
   if (repeats) return contexts.run(undefined, callback);
-  // A loop that sleeps continues in the test's context. Some drivers write a turn later.
+  // A polling loop that awaits this timer resumes in the test's context. Count it as background code for two turns,
+  // because some drivers write a turn later.
   strayTimerCount += 1;
   runIn('scheduler', () => setImmediate(() => setImmediate(() => (strayTimerCount -= 1))));
   callback();

@@ -21,33 +21,45 @@ const realNow = () => readRealClock(dateNow);
 /** A timer that a task has set. Times are those of the schedule's clock, in milliseconds. */
 export interface TaskTimer {
   readonly task: Task;
-  /** The wrapped call inside which it was set. */
+  /** The wrapped call inside which the timer was set, if any. */
   readonly client: ClientCall | undefined;
   readonly owner: 'user' | 'library' | 'driver';
-  /** Whether it only aborts a signal. */
+  /** Whether the timer belongs to `AbortSignal.timeout`. */
   readonly isSignal: boolean;
   readonly node: NodeTimer;
   readonly place: CallSite | undefined;
-  /** Infinity once it has fired. */
+  /** When the timer is due. Infinity once it has fired. */
   dueAt: number;
 }
 
 /** A timer of a driver that stays on the real clock. */
 interface DriverTimeout extends Pick<TaskTimer, 'task' | 'node' | 'dueAt'> {
-  /** The number of choices before it was set. */
+  /** The number of choices that the schedule had made when the timer was set. */
   readonly setAt: number;
-  /** Whether it limits the wait for a connection of a pool. Others, such as that of an idle connection, fail no task. */
+  /**
+   * Whether the timer limits the wait for a connection from a pool. Other timers, such as idle timeouts, can't fail a
+   * task.
+   */
   readonly isCheckout: boolean;
 }
 
-/** The packages that manage connections. Their timeouts guard against a server that is slow, which no schedule means to be. */
+/**
+ * Matches the files of database drivers, HTTP clients and pools. Their timeouts guard against a slow server, which
+ * schedules don't simulate.
+ */
 const drivers =
   /[\\/](?:pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|mongodb|undici|tarn|sequelize-pool|generic-pool|@prisma)[\\/]|[\\/]runtime[\\/](?:client|library)\.m?js$/;
-/** A driver's longer timers, for idle connections and for timeouts, stay on the real clock. Shorter ones may reconnect. */
+/**
+ * A driver's timers above this delay, such as idle timeouts, stay on the real clock. Shorter timers are scheduled,
+ * because they may reconnect.
+ */
 const driverDelayMaxMs = 1000;
 /** A driver's timer of up to this delay only defers work, or is the random pause before a retry. */
 const deferralMaxMs = 20;
-/** A timer of up to this delay inside a wrapped call is the latency of a fake, unless the call sets more than ten. */
+/**
+ * Inside a wrapped call, a timer of up to this delay counts as a fake's simulated latency and fires within the step, at
+ * most `latencyCountMax` times.
+ */
 const latencyMaxMs = 150;
 const latencyCountMax = 10;
 
@@ -61,7 +73,7 @@ export class VirtualTime {
   #now = realNow();
   #timers: TaskTimer[] = [];
   readonly #unfollowed: DriverTimeout[] = [];
-  /** Since when real time passes for it. */
+  /** In a free run, the real time from which this clock also advances on its own. Undefined in a schedule. */
   readonly #flowsSince: number | undefined;
   #isInDriverTimer = false;
   readonly #wrappers = timerWrappers();
@@ -125,7 +137,9 @@ export class VirtualTime {
     task.host.noteChange(task);
   }
 
-  /** Sets a timer as if the task had, and returns a function that clears it. It must be called by the scheduler. */
+  /**
+   * Sets a timer on behalf of a task, and returns a function that clears it. Call it only in the scheduler's context.
+   */
   add(task: Task, delayMs: number, callback: () => void): () => void {
     const node = NodeTimer.start(delayMs, callback);
     const dueAt = this.now + node.delayMs;
@@ -143,7 +157,7 @@ export class VirtualTime {
     return () => node.stop();
   }
 
-  /** Lets a timer fire in its task. */
+  /** Runs a timer's callback in the context of its task. */
   fire(timer: TaskTimer): void {
     const { task, client, node } = timer;
     timer.dueAt = node.repeats ? this.now + node.delayMs : Infinity;
@@ -155,7 +169,10 @@ export class VirtualTime {
     }
   }
 
-  /** Fires a timer that is part of a step, and no step of its own. False if there is none. */
+  /**
+   * Fires one timer that is too short to be a step of its own, such as a driver's deferral or a fake's latency. Returns
+   * false if there is none.
+   */
   fireIncidental(): boolean {
     const timer = this.pending.find(({ owner, client, node, task }) => {
       if (owner === 'driver') return node.delayMs <= deferralMaxMs;
@@ -169,7 +186,7 @@ export class VirtualTime {
     return true;
   }
 
-  /** Ends the latest sleep of a killed task whose function hasn't returned. False if there is none. */
+  /** Fires the latest pending timer of a killed task whose function hasn't returned. Returns false if there is none. */
   wakeKilled(movesClock: boolean): boolean {
     const sleeps = this.#timers.filter((one) => isKilledSleep(one) && !one.task.hasReturned);
     const timer = sleeps.findLast(({ node }) => !node.repeats) ?? sleeps.at(-1);
@@ -180,7 +197,7 @@ export class VirtualTime {
     return true;
   }
 
-  /** While no task runs, timers follow the real clock: the test may wait for one. */
+  /** Puts the timers back on the real clock while no task runs, because the test may await one of them. */
   useRealClock(): void {
     const pending = new Set(this.pending);
     for (const timer of this.#timers) {
@@ -189,12 +206,15 @@ export class VirtualTime {
     }
   }
 
-  /** Takes the timers back when further tasks start. */
+  /** Takes the timers off the real clock again when further tasks start. */
   useVirtualClock(): void {
     for (const timer of this.pending) this.#park(timer);
   }
 
-  /** Ends the user's timers. Those of libraries go on, because their state may outlive the schedule. */
+  /**
+   * Stops the user's timers at the end of a schedule. The timers of libraries keep running, because a library's state
+   * may outlive the schedule.
+   */
   end(): void {
     for (const timer of this.#timers.splice(0)) {
       const { node, owner, client } = timer;
@@ -222,7 +242,10 @@ function isKilledSleep({ task, owner, node, dueAt }: TaskTimer): boolean {
   return task.state === 'killed' && owner !== 'driver' && node.isSet && dueAt < Infinity;
 }
 
-/** A timer of the test stays on the real clock. If tasks run before it fires, what it leads to races with them unscheduled. */
+/**
+ * Watches a timer that the test itself set, which stays on the real clock. If tasks run before it fires, its callback
+ * races with them and counts as background code.
+ */
 function watchTestTimer(node: NodeTimer): void {
   const host = currentHost();
   const stepCount = host?.isRunning === true ? -1 : host?.stepCount;
@@ -235,7 +258,10 @@ function watchTestTimer(node: NodeTimer): void {
 
 const wrappersOf = new WeakMap<object, ReadonlySet<string>>();
 
-/** The files that have wrapped `setTimeout`, as a check of a protocol and monitoring tools do. A timer isn't theirs. */
+/**
+ * The files that have wrapped `setTimeout`, as protocol checks and monitoring tools do. They are skipped when finding
+ * the code that set a timer.
+ */
 function timerWrappers(): ReadonlySet<string> {
   const known = wrappersOf.get(setTimeout);
   if (known !== undefined) return known;
@@ -252,13 +278,13 @@ function timerWrappers(): ReadonlySet<string> {
   return wrappers;
 }
 
-/** Whose code is in a file. */
+/** Classifies a source file as the user's code, a database driver or another library. */
 export function ownerOf(file: string): TaskTimer['owner'] {
   if (!isLibrary(file)) return 'user';
   return drivers.test(file.slice(file.lastIndexOf('node_modules') + 1)) ? 'driver' : 'library';
 }
 
-/** Makes everyone's clocks follow that of a schedule. Returns a function that ends this. */
+/** Makes `Date` and the other global clocks follow a schedule's clock. Returns a function that restores them. */
 export function controlClocks(clock: {
   readonly now: () => number | undefined;
   readonly aheadMs: () => number;

@@ -4,12 +4,15 @@ import { codeOf } from './client-shapes.ts';
 import { socketSide } from './node-internals.ts';
 import { currentFormat } from './schedule-format.ts';
 
-/** How far to look for a socket in a client. Prisma's is eight objects deep. */
+/** Limits for searching a client's fields for a socket. Prisma's socket is eight objects deep. */
 const searchMax = { depth: 10, objects: 3000 };
 
 /** Knows which wrapped clients use sockets. Their requests are steps already, so wrapping them adds nothing. */
 export class SocketClients {
-  /** Prototypes and functions. */
+  /**
+   * The kinds of clients that are known to use a socket: the prototype of an instance, or the client itself if it is a
+   * function.
+   */
   readonly #kinds = new WeakSet<object>();
   readonly #searched = new WeakSet<object>();
 
@@ -22,13 +25,16 @@ export class SocketClients {
     return this.#kinds.has(kind) && !isUsersOwn(client);
   }
 
-  /** A client has written to a socket. */
+  /** Records that a client has written to a socket. */
   add(client: object): void {
     if (looksLikeDriver(client)) this.#kinds.add(kindOf(client));
   }
 }
 
-/** Other objects, such as the user's repositories, may have methods with a socket and methods without. */
+/**
+ * Whether an object has the shape of a database driver. Other objects, such as the user's repositories, may use a
+ * socket in only some of their methods.
+ */
 function looksLikeDriver(client: object): boolean {
   if (typeof client === 'function') return true;
   const prototype: unknown = Object.getPrototypeOf(client);
@@ -39,10 +45,15 @@ function looksLikeDriver(client: object): boolean {
   );
 }
 
-/** By source text, because a test may declare its classes anew for each schedule. */
+/**
+ * Whether each class comes from a library. The key is its source text, because a test may redeclare its classes for
+ * each schedule.
+ */
 const libraryClasses = new Map<string, boolean>();
 
-/** Whether no library has made a client, although it holds a socket. Its other methods may be those of a fake. */
+/**
+ * Whether a client's class is the user's own. Even if such a client holds a socket, some of its methods may be fakes.
+ */
 function isUsersOwn(client: object): boolean {
   if (!currentFormat().locatesDrivers || kindOf(client) === client) return false;
   const { constructor } = client;
@@ -52,7 +63,10 @@ function isUsersOwn(client: object): boolean {
   });
 }
 
-/** A test may make a new client for each schedule. */
+/**
+ * The key under which to remember a client. For an instance, that is its prototype, because a test may create a new
+ * client for each schedule.
+ */
 function kindOf(client: object): object {
   const isInstance = typeof client !== 'function' && !('$transaction' in client);
   return isInstance ? (Object.getPrototypeOf(client) as object) : client;

@@ -2,25 +2,30 @@ import { longLoop } from './notes.ts';
 import { actingTask, type Candidate, type ScheduleAction } from './choices.ts';
 import type { Task } from './task.ts';
 
-/** A task that takes this many steps in a row lets another one go first. It may not be polling, so that is a gap. */
+/**
+ * A task that takes this many steps in a row must yield to the others. It may not be polling, so the search is then
+ * incomplete.
+ */
 const streakMax = 500;
 
-/** Follows whose turn it is in a schedule, and which tasks have to let the others go first. */
+/** Tracks which task ran last in a schedule, and which tasks must yield because they seem to be polling. */
 export class Turns {
-  /** The task that was let go last. */
+  /** The task that took the last step. */
   last: Task | undefined;
-  /** Whether that task's reply or commit is late. */
+  /** Whether the reply or commit of the last step is being delayed. */
   isLastLate = false;
   #streak = 0;
 
-  /** Ends a turn that has lasted too long. Call it before the candidates are listed. */
+  /** Makes the last task yield if it has taken too many steps in a row. Call this before the candidates are listed. */
   limit(): void {
     const { last } = this;
     if (last?.host.format.limitsTurns !== true || last.loops.loop !== undefined) return;
     if (this.#streak >= streakMax) last.isPolling = true;
   }
 
-  /** Notes if these candidates put something else before the step of a task that seems to poll. */
+  /**
+   * Records that the last task has yielded, if it seems to be polling and another candidate comes before its next step.
+   */
   noteCandidates(candidates: readonly Candidate[]): void {
     const { last } = this;
     if (last?.isPolling !== true) return;

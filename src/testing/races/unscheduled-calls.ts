@@ -1,4 +1,7 @@
-/** Notices the calls of tasks that no asynchronous hook sees, so that a search which can't control them isn't complete. */
+/**
+ * Detects calls of tasks that the async hooks can't see, such as synchronous file writes, so that the search is
+ * reported as incomplete.
+ */
 import childProcess from 'node:child_process';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { wrapInvisibly } from '../../base/global-wrappers.ts';
@@ -9,7 +12,10 @@ import { fileChangers } from './node-internals.ts';
 import { earlyClock, synchronousCall, type SearchNote } from './notes.ts';
 import { currentContext, ownTask } from './task.ts';
 
-/** A function, and what a call with some arguments gives access to. Undefined if that call is harmless. */
+/**
+ * A synchronous function to watch. `what` names the resource that a call accesses, or returns undefined if the call is
+ * harmless.
+ */
 type Effect = readonly [
   holder: object,
   name: string,
@@ -46,7 +52,7 @@ export function watchSynchronousEffects(): () => void {
 function listEffects(): readonly Effect[] {
   const synchronous = (module: object) => Object.keys(module).filter((one) => one.endsWith('Sync'));
   const { DatabaseSync, StatementSync } = process.getBuiltinModule('node:sqlite');
-  // Node doesn't export this class.
+  // Node doesn't export the class of SQL tag stores, so get its prototype from an instance.
   const database = new DatabaseSync(':memory:');
   const tagStore = { prototype: Object.getPrototypeOf(database.createTagStore()) as object };
   database.close();
@@ -78,7 +84,10 @@ function effectsOfClass({ prototype }: { readonly prototype: object }, what: str
   return [...new Set(methodsOf(prototype))].map((name): Effect => [prototype, name, () => what]);
 }
 
-/** The classes of the loaded addons, such as `better-sqlite3`. A plain function, such as a hash, holds no database. */
+/**
+ * The classes that loaded native addons export, such as that of `better-sqlite3`. Plain functions, such as hashes, are
+ * skipped because they hold no database.
+ */
 function addonClasses(): readonly { readonly prototype: object }[] {
   const { cache } = createRequire(process.execPath);
   return Object.keys(cache)
@@ -99,7 +108,7 @@ export function watchEarlyClocks(note: (note: SearchNote) => void): () => void {
     const [top, below] = stack.slice(
       stack.findLastIndex(({ file }) => file === 'node:inspector') + 1,
     );
-    // Node's stopwatches are written in JavaScript, so they have a frame of their own.
+    // Node's monotonic clocks are written in JavaScript, so skip their own stack frame.
     const isClock =
       top?.file.startsWith('node:') && unwrappedClocks.some(({ name }) => name === top.name);
     const { file = 'node:' } = (isClock ? below : top) ?? {};
@@ -109,7 +118,10 @@ export function watchEarlyClocks(note: (note: SearchNote) => void): () => void {
   return watchCalls(unwrappedClocks, noteCall);
 }
 
-/** Reports each call of some functions, also of built-in ones, with a breakpoint. Returns a function that ends this. */
+/**
+ * Calls `onCall` whenever one of the functions is called. It uses breakpoints, so it also works for built-in functions.
+ * Returns a function that stops watching.
+ */
 export function watchCalls(functions: readonly object[], onCall: () => void): () => void {
   const session = new (process.getBuiltinModule('node:inspector').Session)();
   session.connect();

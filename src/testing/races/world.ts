@@ -8,7 +8,10 @@ import type { Access } from './access.ts';
 
 /** The {@link World} of one schedule. */
 export class ScheduledWorld implements World {
-  /** Whether the test makes steps of its own, so that traffic which can't be scheduled may be intended. */
+  /**
+   * Whether the test defines steps itself, as with `wrap` or `call`. Traffic that can't be scheduled is then a note
+   * instead of an error.
+   */
   hasOwnSteps = false;
   readonly #schedule: Schedule;
   readonly #clients: ClientWrapper;
@@ -19,7 +22,7 @@ export class ScheduledWorld implements World {
     this.#clients = clients;
   }
 
-  // Properties, so that a test can take them apart: `({ run, wrap }) => …`.
+  // These are properties, not methods, so that a test can destructure them: `({ run, wrap }) => …`.
   readonly run: World['run'] = async (name, task, { restart = false } = {}) => {
     for (const call of this.#clients.earlyCalls) this.#schedule.note(earlyCall(call.name));
     return this.#schedule.run(name, task, { restarts: restart, place: currentCallSite() });
@@ -92,7 +95,7 @@ export class ScheduledWorld implements World {
     await Promise.all(started.map(([name, task]) => this.#schedule.run(name, task, how)));
   };
 
-  /** Lets a task make an operation as a step. In the test itself, it happens at once. */
+  /** Runs an operation as a step of the calling task. Outside of tasks, the operation runs at once. */
   async #step<Value>({ operation, ...call }: OwnOperation<Value>): Promise<Value> {
     this.hasOwnSteps = true;
     const task = callingTask();

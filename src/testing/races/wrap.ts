@@ -21,7 +21,7 @@ import { callingTask, currentContext, currentHost, isOutside, ownTask, runIn } f
 import type { ClientCall, Task } from './task.ts';
 import { SocketClients } from './transparency.ts';
 import {
-  blankResult,
+  stubResult,
   breakConnection,
   closeWithTask,
   isPool,
@@ -31,16 +31,22 @@ import {
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
-/** How a function returns: at once, with a promise, or by calling back once with an error or a result. */
-type Pace = 'sync' | 'async' | 'callback';
+/** How a function delivers its result: synchronously, through a promise, or through a Node-style callback. */
+type CallStyle = 'sync' | 'async' | 'callback';
 
-/** By source text: a test makes the functions of its fakes anew for each schedule. */
-const paces = new Map<string, Pace>();
-const paceKeys = new WeakMap<object, string>();
+/**
+ * The call style learned for each function. The key is its source text, because a test recreates its fakes for each
+ * schedule.
+ */
+const callStyles = new Map<string, CallStyle>();
+const callStyleKeys = new WeakMap<object, string>();
 
 const originals = new WeakMap<object, object>();
 
-/** The methods that `using` and `for await` call. Those of other symbols only describe or convert an object. */
+/**
+ * The symbol-named methods that `using` and `for await` call. Other symbol-named methods only describe or convert an
+ * object.
+ */
 const implicitMethods = new Set<PropertyKey>([
   Symbol.dispose,
   Symbol.asyncDispose,
@@ -49,32 +55,40 @@ const implicitMethods = new Set<PropertyKey>([
 
 let searchCount = 0;
 
-/** Methods that keep their callback for later events. */
+/** Matches the names of methods that register or remove an event listener. */
 const listens = /^(?:on|once|off|subscribe|watch\w*|(?:add|prepend|remove)\w*Listener)$/;
 
 const removes = /^(?:off|remove\w*Listener)$/;
 
 /**
- * Makes steps of the asynchronous calls of a client that has no socket, such as PGlite or a fake.
- *
- * Only calls that are made while tasks run are steps. Those that the client makes inside happen at once.
+ * Turns the asynchronous calls of a client without a socket, such as PGlite or a fake, into steps. Only calls made
+ * while tasks run are steps. Calls that the client makes internally run at once.
  */
 export class ClientWrapper {
-  /** Whether a call turned out to be a step, or none, when it had begun already. The schedule has to run again then. */
+  /**
+   * Whether a call turned out to be misclassified, as a step or as not a step, after it had begun. The schedule must
+   * then be repeated.
+   */
   hasLearned = false;
-  /** Whether a client is PGlite. */
+  /** Whether any wrapped client is PGlite, which has only one connection. */
   hasOneConnection = false;
-  /** The calls that the test itself has made, and that haven't answered. */
+  /** The calls that the test made outside of any task, and that are still pending. */
   readonly earlyCalls = new Set<{ readonly name: string }>();
   readonly #proxies = new WeakMap<object, object>();
   readonly #intercepted = new Map<object, () => void>();
   readonly #socketClients = new SocketClients();
-  /** The functions that have written to a socket, by their pace keys. */
+  /** The functions that have written to a socket, by their {@link callStyleKey}. */
   readonly #socketFunctions = new Set<string>();
-  /** For each task, the function that a client gets for a callback. It must be the same for `on` and `off`. */
+  /**
+   * For each callback and task, the wrapper that is passed to the client instead. It is cached so that `on` and `off`
+   * get the same function.
+   */
   readonly #callbacks = new WeakMap<object, WeakMap<Task, AnyFunction>>();
   readonly #lastCallbacks = new WeakMap<object, AnyFunction>();
-  /** How the test has reached each client, such as `1 2.users.find`: the search, the call of `wrap`, and the keys. */
+  /**
+   * The path by which the test reached each client. For example, `1 2.users.find` is the first search, its second call
+   * of `wrap`, and then two keys.
+   */
   readonly #paths = new WeakMap<object, string>();
   readonly #search = (searchCount += 1);
   #rootCount = 0;
@@ -89,7 +103,8 @@ export class ClientWrapper {
     if (types.isMap(client) || types.isSet(client)) currentHost()?.note(wrappedData);
     this.hasOneConnection ||= hasProperties(client) && 'execProtocolRaw' in client;
     const path = this.#nextRoot();
-    // A container may hand out its clients through getters, which no search calls.
+    // Wrap any plain object, even if it doesn't look like a client: a container may expose its clients through getters,
+    // which `hasPart` doesn't call.
     if (hasUserFields(client) && currentFormat().wrapsIndirectCalls)
       return this.#proxy(client, path) as Client;
     return this.#wrapped(client, path, isClient) as Client;
@@ -104,7 +119,7 @@ export class ClientWrapper {
     return `${hasProperties(owner) ? this.#paths.get(owner) : ''}.${String(name)}`;
   }
 
-  /** Makes steps of the calls of this very object, for code that imports its client. */
+  /** Patches an object in place so that its calls are steps, for code that imports its client. */
   intercept(client: object): void {
     this.#paths.getOrInsert(client, this.#nextRoot());
     if (this.#intercepted.has(client) || this.#isTransparent(client)) return;
@@ -139,7 +154,7 @@ export class ClientWrapper {
   }
 
   /**
-   * What a client returns, with the clients in it wrapped. Data stays as it is.
+   * Wraps any clients within a value that a client has returned. Plain data is returned unchanged.
    *
    * @param isInner - Recognizes a client deep inside the value.
    */
@@ -162,10 +177,10 @@ export class ClientWrapper {
     return value;
   }
 
-  /** A list whose items come wrapped. Changes reach the list itself. */
+  /** A proxy for an array that wraps each item when it is read. Writes go to the original array. */
   #list(list: unknown[], path: string, isInner: (part: object) => boolean): unknown[] {
     if (originals.has(list)) return list;
-    // A proxy may not replace what a frozen list holds.
+    // Copy a frozen array, because a proxy must return the exact items of a frozen target.
     const proxy = new Proxy(Object.isFrozen(list) ? [...list] : list, {
       get: (target, key) => {
         const value: unknown = Reflect.get(target, key);
@@ -197,13 +212,15 @@ export class ClientWrapper {
 
   #object(client: object): object {
     const methods = new Map<PropertyKey, { readonly from: unknown; readonly method: object }>();
-    // A proxy may not replace what a frozen object holds; an object that inherits from it may.
+    // A proxy must return the exact values of a frozen target, so proxy an object that inherits from the client
+    // instead.
     const target = Object.isFrozen(client) ? (Object.create(client) as object) : client;
     return new Proxy(target, {
       get: (_, name) => {
         const value: unknown = Reflect.get(client, name, client);
         if (typeof value !== 'function') {
-          // The fields of a client are its data, but those of a container are clients.
+          // Inside an object with methods, wrap only obvious clients, because its fields are mostly data. Inside a
+          // container, wrap anything with methods.
           const isInner = hasProperties(value) && hasMethods(client) ? hasAsyncMethods : isClient;
           return this.#wrapped(value, this.#pathOf(client, name), isInner);
         }
@@ -255,7 +272,7 @@ export class ClientWrapper {
       });
     const wrapper: AnyFunction = (resolve, reject) => {
       const task = callingTask();
-      const key = paceKey(then, []);
+      const key = callStyleKey(then, []);
       const result =
         task === undefined || this.#socketFunctions.has(key)
           ? begin()
@@ -276,7 +293,7 @@ export class ClientWrapper {
     const { run, self, args, name } = made;
     const task = callingTask();
     this.#nameOpaque(made);
-    const key = paceKey(run, args);
+    const key = callStyleKey(run, args);
     if (task?.state === 'killed' && !task.host.format.closesFakes && !this.isDriver(self))
       return this.#skip(task, made);
     if (task === undefined || this.#socketFunctions.has(key)) return this.#callAtOnce(task, made);
@@ -295,9 +312,9 @@ export class ClientWrapper {
       const own = given.map((arg) => this.#argument(task, arg));
       return runIn({ task, client: call }, () => run.apply(self, own));
     };
-    const pace = paces.get(key) ?? declaredPace(run);
-    if (pace === 'async') return this.#step(task, made, () => begin(args));
-    if (pace === 'callback' && task.host.format.schedulesCallbacks)
+    const callStyle = callStyles.get(key) ?? declaredCallStyle(run);
+    if (callStyle === 'async') return this.#step(task, made, () => begin(args));
+    if (callStyle === 'callback' && task.host.format.schedulesCallbacks)
       return this.#callbackStep(task, made, begin);
     call.kind = 'synchronous';
     const value = this.#probe(task, made, call, begin);
@@ -306,27 +323,33 @@ export class ClientWrapper {
     return this.#result(task, made, value);
   }
 
-  /** Gives a function whose code says nothing about it, such as a spy or a bound method, a pace key of its own. */
+  /**
+   * Gives a spy or a bound method a {@link callStyleKey} of its own, because all such functions have the same source
+   * text.
+   */
   #nameOpaque({ run, self, name }: MadeCall): void {
     // A test may change the implementation of a spy between two calls.
     const implementation = isSpy(run) ? run.getMockImplementation?.() : undefined;
     const isNative = currentFormat().schedulesSpies && codeOf(run).endsWith('[native code] }');
-    if (implementation !== undefined) paceKeys.set(run, `${name} ${codeOf(implementation)}`);
-    else if (isSpy(run) || isNative) paceKeys.set(run, this.#pathOf(self ?? run, name));
+    if (implementation !== undefined) callStyleKeys.set(run, `${name} ${codeOf(implementation)}`);
+    else if (isSpy(run) || isNative) callStyleKeys.set(run, this.#pathOf(self ?? run, name));
   }
 
-  /** If the tasks use sockets, a killed one unwinds to close its connections. Its calls must not reach a fake. */
+  /**
+   * Skips a killed task's call. The task keeps running so that it closes its real connections, but its calls must not
+   * reach a fake.
+   */
   #skip(task: Task, made: MadeCall): unknown {
     const { run, self, args, name } = made;
-    const key = paceKey(run, args);
+    const key = callStyleKey(run, args);
     const isRequest = this.#socketFunctions.has(key);
     if (isRequest || (hasProperties(self) && this.#usesSocket(self))) {
       if (hasProperties(self)) noteCall(self, name);
       task.postponed.push(() => run.apply(self, args.map(original)));
     }
-    const pace = paces.get(key) ?? declaredPace(run);
-    if (pace === 'callback') return this.#callbackStep(task, made, () => undefined);
-    return pace === 'async' ? this.#step(task, made, () => undefined) : blankResult(task);
+    const callStyle = callStyles.get(key) ?? declaredCallStyle(run);
+    if (callStyle === 'callback') return this.#callbackStep(task, made, () => undefined);
+    return callStyle === 'async' ? this.#step(task, made, () => undefined) : stubResult(task);
   }
 
   #callAtOnce(task: Task | undefined, made: MadeCall): unknown {
@@ -336,7 +359,8 @@ export class ClientWrapper {
     );
     const value = run.apply(self, given);
     noteIfOutside(name, value);
-    // A transaction of knex has begun before it is awaited, and may not hold its socket yet.
+    // Treat a thenable result as a socket client: a knex transaction begins before it is awaited, and may not hold its
+    // socket yet.
     const isRequest = task?.host.format.locatesDrivers && hasUserFields(value) && 'then' in value;
     if (isRequest) this.#socketClients.add(value);
     const isOfTest = task === undefined && currentContext() === undefined;
@@ -350,9 +374,9 @@ export class ClientWrapper {
     );
   }
 
-  #learn(key: string, pace: Pace): void {
-    this.hasLearned ||= paces.get(key) !== pace;
-    paces.set(key, pace);
+  #learn(key: string, callStyle: CallStyle): void {
+    this.hasLearned ||= callStyles.get(key) !== callStyle;
+    callStyles.set(key, callStyle);
   }
 
   #clientCall(key: string, client: object): ClientCall {
@@ -385,7 +409,7 @@ export class ClientWrapper {
     });
   }
 
-  /** A call whose last argument gets an error or its results. */
+  /** Schedules a call whose last argument is a Node-style callback, `(error, ...results) => …`. */
   #callbackStep(task: Task, made: MadeCall, begin: (args: readonly unknown[]) => unknown): void {
     const callback = made.args.at(-1) as AnyFunction;
     let results: readonly unknown[] | undefined;
@@ -428,13 +452,15 @@ export class ClientWrapper {
       if (isOwnAnswer && returned.isDone && !types.isPromise(returned.value)) {
         const isUsual =
           results[0] === undefined || results[0] === null || types.isNativeError(results[0]);
-        if (isUsual && returned.value === undefined) this.#learn(paceKey(run, args), 'callback');
-        else if (!this.#socketFunctions.has(paceKey(run, args)))
+        if (isUsual && returned.value === undefined)
+          this.#learn(callStyleKey(run, args), 'callback');
+        else if (!this.#socketFunctions.has(callStyleKey(run, args)))
           task.host.note(unscheduledCallback(name));
       }
       return inTask(...results);
     };
-    // It must run in the client's context, to tell an answer from an event that another call causes.
+    // Pass a placeholder that unwraps to `watched`, so that `watched` runs in the client's context. That distinguishes
+    // this call's answer from an event that another call causes.
     const bare = () => undefined;
     originals.set(bare, watched);
     returned.value = begin(args.with(-1, bare));
@@ -447,7 +473,10 @@ export class ClientWrapper {
     return value.then((result) => this.#received(task, made, result));
   }
 
-  /** The result of a call. A task owns the connection that an asynchronous call gives it. */
+  /**
+   * Wraps the result of a call. If an asynchronous call returns a connection, that connection is closed when the task
+   * is killed.
+   */
   #received(task: Task | undefined, { run, self, name }: MadeCall, value: unknown): unknown {
     if (task !== undefined && isClient(value)) this.#closeWithTask(task, value);
     return this.#wrapped(value, this.#pathOf(self ?? run, name));
@@ -466,23 +495,29 @@ export class ClientWrapper {
   /** Whether a method of a client has written to a socket. */
   #usesSocket(client: object): boolean {
     return methodsOf(client).some((name) =>
-      this.#socketFunctions.has(paceKey(Reflect.get(client, name) as AnyFunction, [])),
+      this.#socketFunctions.has(callStyleKey(Reflect.get(client, name) as AnyFunction, [])),
     );
   }
 
-  /** What a client gets: itself instead of its wrapper, and callbacks that run in the task. */
+  /**
+   * Converts an argument before it is passed to a client: unwraps a wrapped object, and binds a callback to the task's
+   * context.
+   */
   #argument(task: Task, arg: unknown): unknown {
     if (typeof arg !== 'function' || originals.has(arg) || isClass(arg)) return original(arg);
     const known = this.#callbacks.get(arg) ?? new WeakMap<Task, AnyFunction>();
     this.#callbacks.set(arg, known);
     const inTask: AnyFunction = (...args) => {
       if (task.state === 'killed' && !task.host.format.closesFakes) {
-        // The task's own call waits for its callback. An event of another task just has one listener less.
+        // Skip a killed task's callback. If the task's own call awaits it, that call must fail or hang. For another
+        // task's event, it is like a removed listener.
         if (ownTask() === task) return untilKilled(task, Promise.resolve());
         return types.isAsyncFunction(arg) ? Promise.resolve() : undefined;
       }
       const given = () =>
-        args.map((one, index) => this.#wrapped(one, `${paceKey(arg as AnyFunction, [])}.${index}`));
+        args.map((one, index) =>
+          this.#wrapped(one, `${callStyleKey(arg as AnyFunction, [])}.${index}`),
+        );
       const result = runIn({ task }, () => (arg as AnyFunction)(...given()));
       if (types.isPromise(result)) return untilKilled(task, result);
       return task.host.format.wrapsIndirectCalls ? awaitedInTask(task, result) : result;
@@ -492,7 +527,10 @@ export class ClientWrapper {
     return known.get(task);
   }
 
-  /** What a client has got for a callback, so that the test can remove a listener that a task has added. */
+  /**
+   * The wrapper that the client last received for a callback, so that the test can remove a listener that a task has
+   * added.
+   */
   #knownCallback(arg: unknown): AnyFunction | undefined {
     return typeof arg === 'function' ? this.#lastCallbacks.get(arg) : undefined;
   }
@@ -517,7 +555,10 @@ function noteIfOutside(name: string, result: unknown): void {
   if (!file.startsWith('node:') && !isLibrary(file)) currentHost()?.noteOutsider(name);
 }
 
-/** Makes a wrapped lazy query that a callback returns a step of the task, although the client is the one to await it. */
+/**
+ * If a callback returns a wrapped lazy query, makes that query a step of the task, although the client is what awaits
+ * it.
+ */
 function awaitedInTask(task: Task, query: unknown): unknown {
   if (!hasProperties(query) || !originals.has(query) || !('then' in query)) return query;
   const then: PromiseLike<unknown>['then'] = (resolve, reject) =>
@@ -530,12 +571,17 @@ function awaitedInTask(task: Task, query: unknown): unknown {
   });
 }
 
-/** Node doesn't export the class of what `fs.promises.open` returns. */
+/**
+ * Whether an object comes from `fs.promises.open`. Node doesn't export the class `FileHandle`, so this checks its name.
+ */
 function isFileHandle(client: object): boolean {
   return client instanceof EventEmitter && client.constructor.name === 'FileHandle';
 }
 
-/** A promise that begins its work only when it is awaited, and can do more than that. */
+/**
+ * Whether a promise is probably a lazy query, which starts only when awaited: a subclass of `Promise` with extra
+ * methods.
+ */
 function isLazy(promise: object): boolean {
   const { constructor } = promise;
   return (
@@ -550,22 +596,25 @@ function queryName(query: object): string {
   return typeof statement === 'string' && !statement.startsWith('[object') ? statement : 'query';
 }
 
-/** A function that takes a callback may return at once, and with a promise without one. */
-function paceKey(run: AnyFunction, args: readonly unknown[]): string {
-  let text = paceKeys.get(run);
+/**
+ * The key under which a function's call style is remembered. Calls with a callback get a separate key, because the same
+ * function may return a promise without one.
+ */
+function callStyleKey(run: AnyFunction, args: readonly unknown[]): string {
+  let text = callStyleKeys.get(run);
   if (text === undefined) {
     text = `${run.name} ${codeOf(run)}`;
-    paceKeys.set(run, text);
+    callStyleKeys.set(run, text);
   }
   return typeof args.at(-1) === 'function' ? `callback ${text}` : text;
 }
 
-function declaredPace(run: AnyFunction): Pace {
+function declaredCallStyle(run: AnyFunction): CallStyle {
   if (types.isGeneratorFunction(run) && currentFormat().wrapsIndirectCalls) return 'sync';
   return types.isAsyncFunction(run) || run.name === 'fetch' ? 'async' : 'sync';
 }
 
-/** The client of a wrapper, also in a list. */
+/** Unwraps a wrapped client, or the wrapped clients in an array. Other values are returned unchanged. */
 function original(value: unknown): unknown {
   if (Array.isArray(value) && value.some((item) => hasProperties(item) && originals.has(item))) {
     return value.map(original);

@@ -9,18 +9,18 @@ import { killedMessage, ownTask, runIn, type Task } from './task.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
-/** Methods that close a connection, or end a transaction that is an object, the most thorough first. */
+/** The names of methods that close a connection or end a transaction object, the most thorough first. */
 const closers = ['destroy', 'release', 'rollback', 'disconnect', 'end', 'close'];
-/** Methods of sessions that keep their transaction when they are closed. */
+/** The names of methods that abort a transaction, for sessions that would keep it open when closed. */
 const aborters = ['rollbackTransaction', 'abortTransaction'];
 
-/** The connections that tasks have opened, each with a function that forgets it. */
+/** The connections that tasks have opened. `forget` cancels closing the connection when its task is killed. */
 const opened = new WeakMap<object, { readonly forget: () => void; readonly isDriver: boolean }>();
 
 /**
  * Closes a connection when the task is killed: its transaction rolls back.
  *
- * @param isDriver - If not, it is the user's own layer around a connection, and is closed only after the test.
+ * @param isDriver - False for the user's own wrapper around a connection, which is closed only after the test.
  */
 export function closeWithTask(task: Task, client: object, isDriver: boolean): void {
   if (opened.has(client) || methodOf(client, closers) === undefined) return;
@@ -34,8 +34,9 @@ export function closeWithTask(task: Task, client: object, isDriver: boolean): vo
 }
 
 /**
- * Tells each task which connections it has taken from the pools of `pg` and `mysql2`, and so of the ORMs on top of them. A
- * killed task may never return them, and closing the socket doesn't free its place. Returns a function that ends the watch.
+ * Tells each task which connections it has taken from the pools of `pg` and `mysql2`, and so of the ORMs on top of
+ * them. A killed task may never return them, and closing the socket doesn't free its slot in the pool. Returns a
+ * function that ends the watch.
  */
 export function watchCheckouts(isDriver: (client: object) => boolean): () => void {
   const holders = new WeakMap<object, Task>();
@@ -47,7 +48,7 @@ export function watchCheckouts(isDriver: (client: object) => boolean): () => voi
     task.checkouts.set(client, () => {
       if (!isDriver(client)) return;
       void runIn('scheduler', () => close(client, closers));
-      // A query that the end of the connection interrupts releases it again, and `pg` would throw.
+      // Closing may interrupt a query, which then releases the connection a second time. `pg` would throw for that.
       Reflect.set(client, 'release', () => undefined);
     });
   };
@@ -66,7 +67,7 @@ export function watchCheckouts(isDriver: (client: object) => boolean): () => voi
   };
 }
 
-/** Whether each query may use another connection. */
+/** Whether a client is a connection pool, where each query may use a different connection. */
 export function isPool(client: object): boolean {
   return ['totalCount', 'getConnection'].some((name) => name in client) && 'query' in client;
 }
@@ -79,8 +80,9 @@ export function noteCall(client: object, method: string): void {
 }
 
 /**
- * The result of a task's callback, for the client that waits for it. If the task is killed, a real transaction gets an
- * error, so that it rolls back. A fake waits until the test is over, or its `finally` blocks would clean up after the task.
+ * Wraps the result of a task's callback for the client that awaits it. If the task is killed, a real transaction gets
+ * an error, so that it rolls back. A fake waits until the test is over, because its `finally` blocks would otherwise
+ * clean up after the killed task.
  */
 export function untilKilled(task: Task, result: PromiseLike<unknown>): Promise<unknown> {
   const rollsBack = task.host.format.closesFakes || callers().some(isTransaction);
@@ -98,7 +100,7 @@ export function untilKilled(task: Task, result: PromiseLike<unknown>): Promise<u
     // The transaction that has called back may be gone from the stack, but it still awaits the result.
     if (!rollsBack && !task.host.isOver && !awaiters().some(isTransaction))
       await new Promise<void>((resolve) => task.postponed.push(resolve));
-    // A client may ignore the result of a listener.
+    // Avoid an unhandled rejection: a client may ignore the result of a listener.
     outcome.catch(() => undefined);
     throw new Error(`${task.name} was killed.`);
   };
@@ -111,24 +113,24 @@ function isTransaction({ file, name }: Caller): boolean {
   return isLibrary(file) && /pglite|transaction/i.test(file + name);
 }
 
-/** A killed task that uses the results of skipped calls this often is in a loop. */
-const blankUsesMax = 1000;
-const blankUses = new WeakMap<Task, number>();
+/** A killed task that uses the stub results of skipped calls this often is assumed to be in an endless loop. */
+const stubUsesMax = 1000;
+const stubUses = new WeakMap<Task, number>();
 
 /**
- * The result of a synchronous call that a killed task has skipped. It allows any use, so that
+ * A stub for the result of a synchronous call that a killed task has skipped. It allows any use, so that
  * `metrics.counter('done').add()` doesn't keep a `finally` block from closing a connection.
  */
-export function blankResult(task: Task): unknown {
-  const count = (blankUses.get(task) ?? 0) + 1;
-  blankUses.set(task, count);
-  if (count > blankUsesMax) throw new Error(killedMessage);
+export function stubResult(task: Task): unknown {
+  const count = (stubUses.get(task) ?? 0) + 1;
+  stubUses.set(task, count);
+  if (count > stubUsesMax) throw new Error(killedMessage);
   return new Proxy(() => undefined, {
-    apply: () => blankResult(task),
+    apply: () => stubResult(task),
     get: (_, key) => {
       if (key === Symbol.toPrimitive) return () => '';
       if (key === Symbol.iterator) return () => [].values();
-      return key === 'then' ? undefined : blankResult(task);
+      return key === 'then' ? undefined : stubResult(task);
     },
   });
 }
@@ -147,7 +149,7 @@ async function close(client: object, names: readonly string[]): Promise<void> {
       // A pool destroys a connection that is released with `true`.
       await method.call(client, ...(name === 'release' ? [true] : []));
     } catch {
-      // It was closed already, or has no transaction.
+      // The connection was already closed, or has no transaction.
     }
     if (!aborters.includes(name)) return;
   }
