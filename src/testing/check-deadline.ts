@@ -6,19 +6,27 @@ import { currentTimeout, realNow } from './test-timeout.ts';
 import type { AsyncCheckOptions, CheckOptions } from '../searches/options.ts';
 import type { CheckResult } from '../check/result.ts';
 
-/** After this share of the test's time, a check ends if something grows. The report about that takes time, too. */
+/**
+ * After this fraction of the test's time, a check ends if its states seem to grow without bound. The remaining time is
+ * for the report.
+ */
 const growthShare = 0.7;
-/** Any other search ends this share of the time before the timeout, within these milliseconds. The audits of a pass need that time. */
+/**
+ * How long before the test's timeout a search ends: a fraction of the test's time, clamped to a range of milliseconds.
+ * A passing check needs that time for its audits.
+ */
 const margin = { share: 0.25, minMs: 100, maxMs: 1500 };
-/** A test with a shorter timeout has no time for all further grids. */
+/** With a timeout shorter than this, a check has no time to try every finer time grid. */
 const briefMs = 30_000;
-/** Where a late test would pass, only a value of this size counts as growing. */
+/** If the test runner lets late tests pass, a growing value only ends a check once it has reached this size. */
 const endlessMin = 50;
 
 /**
- * Ends a check shortly before the running test would time out. A runner can't interrupt a check, because it blocks the thread.
+ * Ends a check shortly before the running test would time out. A runner can't interrupt a check, because it blocks the
+ * thread.
  *
- * Some runners let a late test pass if it has never yielded. There, a check only ends if something seems to grow forever.
+ * Some runners let a late test pass if it has never yielded. Under those runners, a check only ends if something seems
+ * to grow forever.
  */
 export class CheckDeadline {
   readonly #timeout = currentTimeout();
@@ -27,7 +35,7 @@ export class CheckDeadline {
   #isGrowing = false;
   #isAlone = false;
 
-  /** The options of a check, with the means to end it. */
+  /** Adds the abort signal and the callbacks that enforce the deadline to the options of a check. */
   limiting(options: CheckOptions): AsyncCheckOptions {
     const timeout = this.#timeout;
     if (timeout === undefined) return options;
@@ -37,7 +45,7 @@ export class CheckDeadline {
     const isOver = () =>
       (isStrict && isPast(endMs)) ||
       (isPast(growthShare * leftMs) && this.#grows(isStrict ? 0 : endlessMin));
-    // Any other check chooses a bound if something grows.
+    // If several searches take turns, the check handles a growing value by choosing a bound for it.
     this.#isAlone =
       options.search === 'breadth-first' || !takesTurns(['auto', ...modesIn(options)], {});
     return {
@@ -63,8 +71,11 @@ export class CheckDeadline {
     return this.#isGrowing;
   }
 
-  /** The sentences that say why a check has no verdict, if the time of the test is the reason. */
-  excuse({ ending, verdict, growth, isTimeUp }: CheckResult): readonly string[] {
+  /**
+   * Explains a missing verdict that the test's timeout has caused. Empty if there is a verdict, or the cause is
+   * another.
+   */
+  explainTimeout({ ending, verdict, growth, isTimeUp }: CheckResult): readonly string[] {
     const isLate = ending === 'interrupted' && verdict === 'unknown' && !isTimeUp;
     if (this.#timeout === undefined || !isLate) return [];
     const { ms, fix } = this.#timeout;

@@ -1,4 +1,4 @@
-// Apart from the public modules, whose declarations must compile without fast-check.
+// These helpers have their own file because the public type declarations must compile without fast-check installed.
 import type { Arbitrary, Parameters, Property, RunDetails } from 'fast-check';
 
 type FastCheck = typeof import('fast-check');
@@ -16,7 +16,9 @@ function isVersion4(fc: FastCheck): fc is FastCheck & FastCheck4 {
   return 'check' in fc;
 }
 
-/** The result of fast-check. Version 5 reports it only to plugins. */
+/**
+ * Runs a fast-check property and returns the details of the run. Version 5 of fast-check reports them only to plugins.
+ */
 export async function checkProperty<Values>(
   fc: FastCheck,
   property: Property<Values>,
@@ -25,7 +27,7 @@ export async function checkProperty<Values>(
   if (isVersion4(fc)) return fc.check(property, parameters);
   return new Promise((resolve, reject) => {
     const onAllRunsComplete = (details: RunDetails<Values>) => {
-      // An error without a counterexample is that of a user's plugin, before the first run.
+      // An error without a counterexample was thrown by a user's plugin, before the first run.
       const error = details.counterexample === null ? details.errorInstance : undefined;
       if (error instanceof Error) reject(error);
       else resolve(details);
@@ -35,7 +37,7 @@ export async function checkProperty<Values>(
   });
 }
 
-/** Endless sequences of values. */
+/** A fast-check arbitrary that generates infinite iterators of `item`. */
 export function endlessStream<Value>(
   fc: FastCheck,
   item: Arbitrary<Value>,

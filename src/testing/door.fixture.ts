@@ -1,6 +1,6 @@
 import { setup } from 'xstate';
 
-/** A door with three states. */
+/** A test fixture: the statechart of a door that is closed, open or locked. */
 export const door = setup({
   types: { events: {} as { type: 'open' } | { type: 'close' } | { type: 'lock' } },
 }).createMachine({

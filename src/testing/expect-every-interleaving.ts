@@ -23,13 +23,14 @@ export interface InterleavingOptions {
   /** How many tasks run twice, as a webhook that is delivered again. Default: 0. */
   readonly redeliveries?: number;
   /**
-   * Times that pass while all tasks are suspended, in milliseconds, so that leases expire. `Date`, timers and the lifetimes of
-   * Redis keys follow, and so does `now()` in SQL. The result names a request whose clock can't. Default: none.
+   * The durations of pauses, in milliseconds. A pause suspends all tasks while time passes, so that leases expire.
+   * `Date`, timers and the lifetimes of Redis keys follow, and so does `now()` in SQL. If a request reads a clock that
+   * can't be advanced, the result names the request. Default: none.
    */
   readonly pauses?: readonly number[];
-  /** How often a schedule may interrupt a task that could go on, in the systematic part. Default: 2. */
+  /** How often a systematic schedule may interrupt a task that could continue. Default: 2. */
   readonly preemptionsMax?: number;
-  /** The maximum number of systematic schedules. Default: no limit but the time. */
+  /** The maximum number of systematic schedules. Default: as many as there is time for. */
   readonly schedulesMax?: number;
   /**
    * When the search ends, even in the middle of a schedule, in milliseconds. The first schedule gets at least a second.
@@ -44,18 +45,21 @@ export interface InterleavingOptions {
   readonly seed?: number;
   /** Repeats one schedule, as the error of a failure shows it. */
   readonly schedule?: readonly number[];
-  /** Whether a search that is not complete fails. Default: false. */
+  /** Whether the test fails if the search is incomplete. Default: false. */
   readonly complete?: boolean;
   /** Ports whose traffic is not scheduled, such as that of a log collector. Default: none. */
   readonly ignorePorts?: readonly number[];
-  /** Gets the result, instead of the console. */
+  /** Receives the result of the search. Default: prints it to the console. */
   readonly report?: (result: InterleavingResult) => void;
 }
 
-/** The error by which a test fails, with a diagram of what happened. */
+/** The error that fails a test of interleavings. Its message has a diagram of the failing schedule. */
 export class InterleavingError extends Error {
   override readonly name = 'InterleavingError';
-  /** Repeats the failure as the option `schedule`. Empty if it happened in a free run. */
+  /**
+   * Pass this as the option `schedule` to repeat the failure. Empty if the test failed in a free run, where requests
+   * overlap without a schedule.
+   */
   readonly schedule: readonly number[];
 
   constructor(message: string, schedule: readonly number[], cause: unknown) {
@@ -120,31 +124,34 @@ export async function expectEveryInterleaving(
 
 let latestSearch = Promise.resolve();
 
-/** The time after which a search ends, as a share of the test's timeout. */
+/** A search ends after this fraction of the test's timeout. */
 const timeShare = 0.8;
-/** The same for a test without a timeout, in milliseconds. */
+/** How long a search runs in a test without a timeout. */
 const timeDefaultMs = 10_000;
-/** A search with less time couldn't tell whether the test passes at all. */
+/** The minimum duration of a search. With less time, even the first schedule might not finish. */
 const timeMinMs = 1200;
-/** The share of its time in which a search begins schedules: the last one needs the rest. */
+/** A search starts new schedules only during this fraction of its time, so that the last schedule can finish. */
 const beginningShare = 0.9;
-/** The share of the schedules' time that goes to random ones if the systematic ones won't finish. */
+/** The fraction of the time for schedules that goes to random schedules if the systematic search won't finish. */
 const randomShare = 0.25;
-/** The most that free runs take from the schedules' time. */
+/** The largest fraction of a search's time that is reserved for free runs, in which requests overlap. */
 const freeShareMax = 0.4;
-/** A search with time for fewer free runs is not complete. */
+/** A search counts as incomplete if it has time for fewer than this many free runs (runs in which requests overlap). */
 const freeRunsMin = 10;
-/** Without sockets, free runs end when so many have had the same order. */
+/** In a test without sockets, free runs stop once this many of them have ordered the tasks in the same way. */
 const equalRunsMax = 5;
-/** The longest real sleep, however much time a test has. Without sockets, hardly any other clock is left to find. */
+/**
+ * The longest time that a free run really sleeps, however much time the test has. Real sleeps let the clocks of servers
+ * advance, so a test without sockets needs less.
+ */
 const realSleepMaxMs = { withSockets: 30_000, without: 3000 };
 
-/** The time of a search. */
+/** The time budget of a search. */
 interface SearchTime {
-  /** By the real clock. */
+  /** When the search began, by the real clock. */
   readonly begunAt: number;
   readonly ms: number;
-  /** How to get more. */
+  /** Tells the user how to give the search more time. */
   readonly fix: string;
 }
 
@@ -173,12 +180,12 @@ class InterleavingSearch {
   /** The last moment at which a schedule may begin, and the end of the search, by the real clock. */
   readonly #lastBeginAt: number;
   readonly #endsAt: number;
-  /** The schedules that have ended, and the time that those after the first, which is slow, have taken. */
+  /** The number of finished schedules, and their total duration without the first schedule, which is unusually slow. */
   readonly #tried = { count: 0, laterMs: 0 };
   #randomCount = 0;
   #freeCount = 0;
   #freeWanted: number;
-  /** A failure that is still being explained. */
+  /** Creates the error for a failure that has been found and is still being shrunk. */
   #found: (() => InterleavingError) | undefined;
 
   constructor(
@@ -209,7 +216,9 @@ class InterleavingSearch {
     this.#runner.close();
   }
 
-  /** How far it is, or what it has found, if the test's timeout ends it. */
+  /**
+   * What to report if the test times out now: the failure found so far, or else a sentence on the search's progress.
+   */
   get progress(): string | Error {
     return this.#found?.() ?? this.#runner.progress;
   }
@@ -226,7 +235,7 @@ class InterleavingSearch {
       }
       endedBy = await this.#runSystematic(search);
       if (!runner.hasSteps) throw noSteps(runner.notes);
-      // One task that makes one call after the other has nothing to overlap.
+      // A single task that makes its calls in sequence has no requests that could overlap.
       if (
         search.count === 1 &&
         endedBy === 'all schedules' &&
@@ -247,7 +256,10 @@ class InterleavingSearch {
     return result.schedules;
   }
 
-  /** A schedule that the end of the time interrupts is just one that wasn't tried, unless it is the only one, or stuck. */
+  /**
+   * Handles a schedule that ran out of time. The test only fails if a failure was already found, no schedule has
+   * passed, or the schedule seems stuck.
+   */
   #throwUnlessPassed({ progress, durationMs }: TimeOver): void {
     if (this.#found !== undefined) throw this.#found();
     const { begunAt, fix } = this.#time;
@@ -288,7 +300,7 @@ class InterleavingSearch {
     return laterMs / Math.max(1, count - 1);
   }
 
-  /** When the schedules have to leave the rest of the time to the free runs. */
+  /** The time at which to stop running schedules, so that enough time is left for free runs. */
   get #schedulesEndAt(): number {
     // A free run may take longer than a schedule, because its short timers follow the real clock.
     const count = Math.min(this.#freeWanted, this.#runner.usesSockets ? Infinity : equalRunsMax);
@@ -303,7 +315,10 @@ class InterleavingSearch {
     return realSleepMaxMs[this.#runner.usesSockets ? 'withSockets' : 'without'];
   }
 
-  /** Until when the first free run sleeps for real, so that every server's clock keeps up. 0 if its sleeps don't fit. */
+  /**
+   * Until when the first free run really sleeps, so that the clocks of servers advance too. 0 if there is no time for
+   * its sleeps.
+   */
   get #sleepsUntil(): number {
     const othersMs = 1.5 * Math.min(this.#freeWanted, freeRunsMin) * this.#scheduleMs;
     const leftMs = Math.min(this.#lastBeginAt - othersMs - realTime(), this.#realSleepMaxMs);
@@ -337,7 +352,7 @@ class InterleavingSearch {
     }
   }
 
-  /** Throws if the test fails in a free run. */
+  /** Runs the test repeatedly with overlapping requests instead of a schedule. Throws if the test fails. */
   async #runFreely(): Promise<void> {
     const runner = this.#runner;
     const orders = new Map<string, number>();
@@ -355,7 +370,10 @@ class InterleavingSearch {
     }
   }
 
-  /** Further free runs, for races in memory. Throws if the test fails in one. */
+  /**
+   * Looks for races in memory with further free runs, each of which gives a task a head start. Throws if the test
+   * fails.
+   */
   async #runHeadStarts(): Promise<void> {
     for (const headStart of this.#runner.headStarts.slice(0, this.#freeWanted)) {
       if (realTime() >= this.#lastBeginAt) return;
@@ -388,14 +406,17 @@ class InterleavingSearch {
     const isRepeated = this.#repeated !== undefined;
     const shortest = isRepeated ? outcome : await runner.shortened(outcome, this.#lastBeginAt);
     const again = await runner.withCallSites(shortest);
-    // The tasks of a hang know their lines only in the repetition. Other errors have better stacks without it.
+    // A hang's error has the source lines of its tasks only in the rerun with call sites. Other errors have better
+    // stacks in the original run.
     const isHang = again.failure?.error instanceof HangError;
     const error = (isHang ? again : shortest).failure?.error;
     const repeats = again.failure !== undefined;
     throw this.#errorOf(repeats ? again : shortest, error, repeats)();
   }
 
-  /** Makes the error only on demand, because that saves a page. */
+  /**
+   * Returns a function that creates the error. Creating the error writes an HTML file, so it is deferred until needed.
+   */
   #errorOf(outcome: ScheduleOutcome, error: unknown, repeats: boolean): () => InterleavingError {
     return () => {
       const schedule = this.#options.schedule ?? encodeSchedule(takenIn(outcome));

@@ -21,20 +21,18 @@ import type { CheckResult } from '../check/result.ts';
  * counterexample, and names a page that plays the most important one.
  *
  * Works with any test runner, because it throws an error. Violations declared in `expectations` are accepted. Reaching
- * a limit before every verdict is known is a failure. So is a check that the test has no time for: the message then says what
- * grows. If the check needs a bound that you haven't declared, the message has the line that accepts it. It warns on the console of every doubt that `faultline check` tells, such as
- * a property that could not have failed, or a write to a variable outside the charts.
+ * a limit before every verdict is known is a failure. So is a check that the test has no time for: the message then
+ * says what grows. If the check needs a bound that you haven't declared, the message has the line that accepts it. It
+ * prints the same warnings as `faultline check`, such as a property that could not have failed, or a write to a
+ * variable outside the charts.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation, faults, limits. For a large model, add `search: 'auto'`.
  * @returns The result of the check, for more assertions, such as the number of distinct states.
  * @throws Error if the verdict is `violated` or `unknown`; FaultlineError and SpecError like `checkSync`.
  *
- * @example
- * it('holds for two participants, one of which may crash', () => {
- *   const { distinctStates } = expectHolds(twoPhaseCommit, { size: 'tiny' });
- *   expect(distinctStates).toBe(8041);
- * });
+ * @example it('holds for two participants, one of which may crash', () => { const { distinctStates } =
+ * expectHolds(twoPhaseCommit, { size: 'tiny' }); expect(distinctStates).toBe(8041); });
  */
 export function expectHolds(protocol: Protocol, options: CheckOptions = {}): CheckResult {
   const started = performance.now();
@@ -54,10 +52,10 @@ export function expectHolds(protocol: Protocol, options: CheckOptions = {}): Che
   const { id } = protocol;
   const problem =
     verdict === 'unknown' ? `It is not known whether "${id}" holds.` : `"${id}" does not hold.`;
-  const excuse = deadline.excuse(result);
-  if (excuse.length === 0 || result.growth.some(({ hasEqualItems }) => hasEqualItems))
-    throw failure([problem, ...excuse].join(' '), { result, started }, expectHolds);
-  const error = new Error([problem, ...excuse].join(' '));
+  const reasons = deadline.explainTimeout(result);
+  if (reasons.length === 0 || result.growth.some(({ hasEqualItems }) => hasEqualItems))
+    throw failure([problem, ...reasons].join(' '), { result, started }, expectHolds);
+  const error = new Error([problem, ...reasons].join(' '));
   Error.captureStackTrace(error, expectHolds);
   throw error;
 }
@@ -95,12 +93,14 @@ export function expectCaught(
   if (found?.verdict !== 'violated') {
     const isOpen = result.ending === 'interrupted' && found?.verdict === 'unknown';
     const problem = isOpen
-      ? [`${name} may or may not violate ${violates}.`, ...deadline.excuse(result)].join(' ')
+      ? [`${name} may or may not violate ${violates}.`, ...deadline.explainTimeout(result)].join(
+          ' ',
+        )
       : `${name} does not violate ${violates}.`;
     throw failure(problem, checked, expectCaught);
   }
   const isAsDeclared = options.size === undefined && options.parameters === undefined;
-  // A number that was declared for the search with a horizon counts the ticks up to it.
+  // A mutation's declared number of steps assumes a search with a time horizon, where clock ticks count as steps.
   const isShortest =
     checked.result.traces === 'shortest' && found.trace?.model.clocks === undefined;
   const stepsFound = found.trace?.steps.length;
@@ -113,7 +113,7 @@ export function expectCaught(
 
 const textOptions = { columns: 80, unicode: true, palette: plainPalette };
 
-/** None of them returns a promise. */
+/** The search and the variable audit that a check in a test uses. Both are synchronous. */
 function abilities(): Abilities {
   return { search: searchAtOnce, variables: new SharedVariables() };
 }

@@ -25,29 +25,20 @@ export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOpti
  * Fails the test if an XState machine can get into a state that it must never reach. The message has a shortest list of
  * events that lead there.
  *
- * It tries every event in every state, and generates the payloads that you don't declare. Unlike `faultline check`, it can't fit
- * them to your types, which are gone when a test runs. If the machine has too many states, it tries every list of events up
- * to a length. If it passes, it warns on the console about what it generated or didn't reach.
+ * It tries every event in every state, and generates the payloads that you don't declare. Unlike `faultline check`, it
+ * can't fit them to your types, which are gone when a test runs. If the machine has too many states, it tries every
+ * list of events up to a length. If it passes, it warns on the console about what it generated or didn't reach.
  *
  * @param machine - A machine made by XState's `createMachine`. No protocol is needed.
- * @param isWrong - Whether a state is one of those. It must depend on nothing but the state.
+ * @param isWrong - Whether a state is forbidden. It must depend on nothing but the state.
  * @returns The result of the check, for more assertions.
- * @throws Error if the machine gets there, or if that isn't known: a part of it can't be explored, no event left its initial
- * state, or `isWrong` asks for a state that other payloads or a higher limit may reach, or the test has too little time. FaultlineError like `checkSync`.
+ * @throws Error if the machine gets there, or if that isn't known: a part of it can't be explored, no event left its
+ * initial state, or `isWrong` asks for a state that other payloads or a higher limit may reach, or the test has too
+ * little time. FaultlineError like `checkSync`.
  *
- * @example
- * const cart = createMachine({
- *   context: { items: 0 },
- *   on: {
- *     add: {
- *       guard: ({ context }) => context.items < 3,
- *       actions: assign({ items: ({ context }) => context.items + 1 }),
- *     },
- *   },
- * });
- * it('never holds more than three items', () => {
- *   expectNever(cart, ({ context }) => context.items > 3);
- * });
+ * @example const cart = createMachine({ context: { items: 0 }, on: { add: { guard: ({ context }) => context.items < 3,
+ * actions: assign({ items: ({ context }) => context.items + 1 }), }, }, }); it('never holds more than three items', ()
+ * => { expectNever(cart, ({ context }) => context.items > 3); });
  */
 export function expectNever<Machine extends AnyStateMachine>(
   machine: Machine,
@@ -60,7 +51,8 @@ export function expectNever<Machine extends AnyStateMachine>(
   const asked = { states: new Set<string>(), tags: new Set<string>() };
   const never = invariant(
     'the machine never gets there',
-    ({ processes }) => !isWrong(noting(processes[0] as unknown as ProcessView<Machine>, asked)),
+    ({ processes }) =>
+      !isWrong(recordingQueries(processes[0] as unknown as ProcessView<Machine>, asked)),
   );
   const result = checkSync(
     { ...protocol, properties: { never } },
@@ -83,7 +75,7 @@ export function expectNever<Machine extends AnyStateMachine>(
     const page = () => traceHtml(trace, { spec: protocol.id, property });
     const lines = [
       way,
-      ...madeUpTexts(result),
+      ...generatedValueTexts(result),
       ...guessedTexts(guessed.filter(isSent)),
       shareText(protocol.id, page),
     ];
@@ -91,7 +83,7 @@ export function expectNever<Machine extends AnyStateMachine>(
   }
   if (result.ending === 'interrupted') {
     const open = `${name} may get into such a state after its first ${counted(result.distinctStates, 'state')}.`;
-    throw failure([open, ...deadline.excuse(result)].join(' '));
+    throw failure([open, ...deadline.explainTimeout(result)].join(' '));
   }
   const tagged = nodesOf(machine).filter(({ tags }) => tags.some((tag) => asked.tags.has(tag)));
   const doubt = unansweredText(result, [
@@ -111,8 +103,8 @@ export function expectNever<Machine extends AnyStateMachine>(
   return result;
 }
 
-/** A state that notes which states and tags are asked for. */
-function noting<Machine extends AnyStateMachine>(
+/** Wraps a state so that the arguments of its `matches` and `hasTag` are recorded in `asked`. */
+function recordingQueries<Machine extends AnyStateMachine>(
   state: ProcessView<Machine>,
   asked: { readonly states: Set<string>; readonly tags: Set<string> },
 ): ProcessView<Machine> {
@@ -164,7 +156,7 @@ function fixOf({ ending, machine }: CheckResult, unreached: MachineFinding | und
     : `pass ${notes} as the options, with the values that occur in your program.`;
 }
 
-/** What a search without a violation has left out. */
+/** Warnings about what a search without a violation has skipped, such as states that it never reached. */
 function gapTexts(result: CheckResult): readonly string[] {
   const { machine, ending, distinctStates } = result;
   const lines = (machine?.findings ?? []).flatMap((finding) => {
@@ -183,14 +175,17 @@ function gapTexts(result: CheckResult): readonly string[] {
   return [
     ...(ending === 'statesMax' ? [cut] : []),
     ...lines,
-    ...madeUpTexts(result),
+    ...generatedValueTexts(result),
     ...doubtsOf({ doubts }, 'constant sources').map(doubtText),
     ...(condition === '' ? [] : [`It never does${condition}.`]),
   ];
 }
 
-/** Which values were generated. They may lie outside the declared types, or miss members of them. */
-function madeUpTexts({ model }: CheckResult): readonly string[] {
+/**
+ * A warning that lists the generated payloads and inputs. They may lie outside the declared types, or miss members of a
+ * union.
+ */
+function generatedValueTexts({ model }: CheckResult): readonly string[] {
   const { events = [], input, actors = {} } = model.protocol.machine!.assumed;
   const names = [
     ...new Set(events.filter((event) => Object.keys(event).length > 1).map(({ type }) => type)),

@@ -34,7 +34,7 @@ import { ChosenRuns, type FoundInRun } from '../searches/walks/chosen-runs.ts';
 import { followRarePath, isRarePath, takeRareRuns } from '../searches/climb/rare-runs.ts';
 import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
-/** The maximum number of steps for which a run keeps one order of actions. */
+/** The maximum number of consecutive steps for which a random run keeps the same priority order of actions. */
 const timesMax = 30;
 
 /** The options for random runs, and for the trace of a violation. */
@@ -114,7 +114,10 @@ export async function expectNoViolation(
   });
 }
 
-/** After a `linearizable` monitor has reached its limit, the test fails with a violation if there is one, or else with that error. */
+/**
+ * Takes the random runs. If a `linearizable` monitor exceeds its limit, the runs are repeated without the histories
+ * that are too hard. The test then fails with a violation if there is one, and otherwise with the monitor's error.
+ */
 async function runToLimit(...[model, ...rest]: Parameters<typeof runCharts>): Promise<void> {
   try {
     await runCharts(model, ...rest);
@@ -164,7 +167,9 @@ async function runCharts(model: Model, limits: RunLimits, options: RunsOptions):
   );
 }
 
-/** Takes the runs that fast-check chooses. If they all pass, it goes on from rare states. */
+/**
+ * Takes the runs that fast-check chooses. If they all pass, takes further runs that start from rarely visited states.
+ */
 async function takeRuns(
   chosen: ChosenRuns,
   limits: RunLimits,
@@ -175,7 +180,7 @@ async function takeRuns(
     return { found: followRarePath(chosen, path), numRuns: 1, seed, path };
   const fc = await needed('fast-check', () => import('fast-check'));
   const choice = fc.record({
-    // No order is simpler than another, so shrinking only removes choices.
+    // No priority order is simpler than another, so shrinking should only remove choices.
     order: fc.noShrink(fc.integer({ min: 0, max: 2 ** 31 - 1 })),
     times: fc.oneof(fc.constant(1), fc.integer({ min: 1, max: timesMax })),
   });
@@ -191,7 +196,7 @@ async function takeRuns(
   );
   const { seed: usedSeed, counterexample, counterexamplePath, numRuns } = details;
   if (counterexample !== null) {
-    // Rethrow an error in a chart or a property with the trace that leads to it.
+    // If a chart or a property threw, repeating the run throws the error again, with the trace that leads to it.
     const found = chosen.follow(counterexample[0]);
     if (found === undefined)
       throw new Error(`fast-check found a failing run, but could not repeat it.`);
@@ -204,7 +209,10 @@ async function takeRuns(
   return { found, numRuns, seed: usedSeed, path: found?.path };
 }
 
-/** Fails for a violation or for runs that have checked nothing, and otherwise prints what they have covered. */
+/**
+ * Reports the result of runs with programs: throws if they found a violation or checked nothing, and otherwise prints
+ * their coverage.
+ */
 function reportLiveRuns(result: WalkResult, save: string | undefined): void {
   const { verdict, properties, steps, walks } = result;
   const { id } = result.model.protocol;
@@ -285,9 +293,9 @@ interface AboutFailure {
   readonly save: string | undefined;
   readonly spec: string | undefined;
   readonly numRuns: number;
-  /** The fast-check options that reproduce it. */
+  /** The seed and path that reproduce the violation, as source code. */
   readonly again: string;
-  /** Whether the run went on from a rare state. */
+  /** Whether the run started from a rarely visited state. */
   readonly isRare?: boolean;
 }
 

@@ -10,11 +10,11 @@ import { currentTimeout } from './test-timeout.ts';
 
 /** Without `runs`, the runs take this share of the test's time. The rest is for explaining a failure. */
 const searchShare = 0.5;
-/** Shrinking a failure takes at most this share. */
+/** Shrinking a failure takes at most this fraction of the test's time. */
 const shrinkingShare = 0.2;
-/** After this share, only drawing is left. */
+/** Runs and shrinking must end after this fraction of the test's time, which leaves time to draw the diagram. */
 const workShare = 0.85;
-/** How long the runs take in a test without a timeout, and at most. */
+/** The default duration of the runs in a test without a timeout. `searchMaxMs` caps it in a test with a timeout. */
 const searchDefaultMs = 5000;
 const searchMaxMs = 60_000;
 
@@ -43,7 +43,7 @@ export async function runLive(model: Model, options: RunsOptions): Promise<WalkR
     }
     let lastRun = Promise.resolve();
     const number = fc.noBias(fc.integer({ min: 0, max: 2 ** 30 - 1 }));
-    // fast-check could only remove choices, which changes what all later ones mean. So it doesn't shrink.
+    // Shrinking is off: fast-check could only remove choices, which would change the meaning of all later choices.
     const details = await checkProperty(
       fc,
       fc.asyncProperty(number, endlessStream(fc, number), async (runSeed, choices) => {
@@ -55,7 +55,7 @@ export async function runLive(model: Model, options: RunsOptions): Promise<WalkR
       }),
       { numRuns: runs ?? 2 ** 31, endOnFailure: true, ...(seed !== undefined && { seed }) },
     );
-    // This throws the error that fast-check has caught.
+    // If the last run threw, fast-check has swallowed the error. Rethrow it.
     await lastRun;
     seed = details.seed;
     const { walks } = walk.progress();

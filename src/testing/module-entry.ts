@@ -4,12 +4,12 @@ import { wrapBeforeLibraries } from './programs/globals.ts';
 import type * as Testing from './index.ts';
 import type * as Entry from './module-entry.ts';
 
-// The libraries that a test imports next are evaluated while this module waits.
+// Wrap the globals before the `await` below, during which the test's other imports are evaluated.
 wrapBeforeLibraries();
 
 const testing = await import('./index.ts').catch((error: Error) => {
   if (!/Cannot find (?:package|module) 'xstate'/.test(error.message)) throw error;
-  // The ES modules of the races share a file with some that import XState.
+  // Use the CommonJS build: in the ES build, the race tests share a chunk with modules that import XState.
   return createRequire(import.meta.url)('./testing.cjs') as typeof Testing;
 });
 

@@ -4,7 +4,10 @@ import { wrapBeforeLibraries } from './programs/globals.ts';
 
 wrapBeforeLibraries();
 
-/** `faultline/testing` in a project without XState. Tests of races work, and the rest says what to install. */
+/**
+ * `faultline/testing` in a project without XState. `expectEveryInterleaving` works, and the other functions throw an
+ * error that says what to install.
+ */
 export const racesOnly = {
   expectEveryInterleaving,
   InterleavingError,

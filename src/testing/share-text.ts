@@ -1,4 +1,4 @@
-// Apart from shared-page.ts, because tests of races must load without XState.
+// This file is separate from shared-page.ts because tests of races must load without XState.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +22,7 @@ export function shareText(name: string, page: () => string): string {
   }
 }
 
-/** Tells where the page of a failure is. */
+/** The line of a failure message that gives the path of the failure's HTML page. */
 export function pageHint(file: string): string {
   return `To share it, send this page, which plays it: ${file}`;
 }

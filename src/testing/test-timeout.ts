@@ -1,4 +1,5 @@
-// No runner tells a library the timeout of a test, so this reads their internals. Without them, a test has no timeout.
+// Test runners don't tell libraries the timeout of a test, so this file reads the runners' internals. If those
+// internals are missing, the test counts as having no timeout.
 import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
 import { clearTimeout, setTimeout } from 'node:timers';
 
@@ -8,13 +9,13 @@ export const marginMs = 50;
 /** The timeout of a running test. */
 export interface TestTimeout {
   readonly ms: number;
-  /** What is left of it. */
+  /** The time that remains until the timeout. */
   readonly leftMs: number;
-  /** False if it may be that of another test, which runs at the same time. */
+  /** False if this timeout may belong to another test that runs concurrently. */
   readonly isCertain: boolean;
   /** Whether the runner also fails a test that has blocked the thread for too long. Otherwise such a test passes. */
   readonly isStrict?: boolean;
-  /** How to get more, as an instruction: "give the test more time, as …". */
+  /** Tells the user how to raise the timeout: "give the test more time, as …". */
   readonly fix: string;
 }
 
@@ -51,10 +52,13 @@ function timeoutError(reached: string, { ms, fix }: TestTimeout): Error {
   return new Error(`${reached} The timeout of this test is ${ms} ms.\n  Fix: ${fix}.`);
 }
 
-/** Work that blocks the thread ends this share of its time before the timeout, within these milliseconds. */
+/**
+ * How long before the test's timeout blocking work ends: a fraction of the remaining time, clamped to a range of
+ * milliseconds.
+ */
 const blockingMargin = { share: 0.1, minMs: 2 * marginMs, maxMs: 1000 };
 
-/** Ends work that blocks the thread, which no timer can do, shortly before the running test would time out. */
+/** A deadline shortly before the running test's timeout, for synchronous work that no timer can interrupt. */
 export class TestDeadline {
   /** Whether {@link isOver} has returned true, so that some work is missing. */
   hasCut = false;
@@ -71,7 +75,10 @@ export class TestDeadline {
 
   readonly isOver = (): boolean => (this.hasCut ||= realNow() > this.#endsAt);
 
-  /** The error that fails the test, after a sentence on how far the work is. */
+  /**
+   * Creates the error that fails the test at the deadline.
+   * @param reached - A sentence that says how far the work got.
+   */
   error(reached: string): Error {
     return timeoutError(reached, this.#timeout!);
   }
@@ -86,7 +93,7 @@ export function currentTimeout(): TestTimeout | undefined {
     .sort((first, second) => first.leftMs - second.leftMs)[0];
 }
 
-/** A time that is clearly more, as source code: `60_000`. */
+/** A timeout to suggest instead of `ms`: at least four times as long, written as source code, such as `60_000`. */
 export function longerTime(ms: number): string {
   return `${60 * Math.ceil((4 * ms) / 60_000)}_000`;
 }
@@ -97,9 +104,12 @@ function lastArgumentFix(ms: number): string {
 
 /** The time in milliseconds, even while a test fakes its timers. */
 export const realNow = (): number => 1000 * process.uptime();
-/** With this key, all copies of this module share the times. */
+/** The global key under which all copies of this module share the start times of tests. */
 const startsKey = Symbol.for('faultline.testStarts');
-/** When each attempt of a test has started. If that is unknown, when it has first asked for its timeout. */
+/**
+ * When the current attempt of each test started. If the runner doesn't reveal that, when the test first asked for its
+ * timeout.
+ */
 const starts = ((globalThis as { [startsKey]?: WeakMap<object, Start> })[startsKey] ??= new WeakMap<
   object,
   Start
@@ -110,7 +120,9 @@ interface Start {
   readonly at: number;
 }
 
-/** A test may run several searches, which share its time. */
+/**
+ * The time left in an attempt of a test. It counts from the attempt's start, because a test may run several searches.
+ */
 function timeLeft(test: object, attempt: unknown, ms: number): number {
   const known = starts.get(test);
   if (known !== undefined && known.attempt === attempt) return ms - (realNow() - known.at);
@@ -118,7 +130,10 @@ function timeLeft(test: object, attempt: unknown, ms: number): number {
   return ms;
 }
 
-/** If the caller could be any of several tests, the longest timeout applies: a shorter one could cut its search short. */
+/**
+ * The test with the longest timeout. Used if the caller could be any of several tests, where a shorter timeout could
+ * end a search too early.
+ */
 function findLongest<Test>(
   tests: readonly Test[],
   msOf: (test: Test) => number | undefined,
@@ -157,7 +172,10 @@ interface VitestWorker {
 
 const concurrentTask = new AsyncLocalStorage<VitestTask | undefined>();
 
-/** Vitest sets `current` in the asynchronous context in which it then runs the task. So a setter can label that context. */
+/**
+ * Tracks which Vitest test the running code belongs to. Vitest assigns `current` in the asynchronous context in which
+ * it then runs the test, so a setter can label that context.
+ */
 function followVitest(): VitestWorker | undefined {
   // Importing Vitest would fail in the CommonJS module, which a project without XState gets.
   const worker = Reflect.get(globalThis, '__vitest_worker__') as VitestWorker | undefined;
@@ -190,7 +208,8 @@ function followTimer(test: VitestTask): void {
       onAssignment(hooks, 'afterEach', restart);
     });
   });
-  // A concurrent test may still wait for others after its hooks. Vitest listens to its signal as soon as the timer runs.
+  // A concurrent test may still wait for other tests after its hooks. Vitest adds a listener to the test's signal when
+  // it starts the timer.
   const signal = test.context?.signal;
   if (signal === undefined || !isConcurrent(test)) return;
   const listen = signal.addEventListener.bind(signal);
@@ -204,7 +223,7 @@ function attemptOf({ result }: VitestTask): string {
   return `${result?.retryCount} ${result?.repeatCount}`;
 }
 
-/** Calls a function after each assignment to a property. A missing property stays hidden until the first one. */
+/** Calls a function after each assignment to a property. A missing property stays hidden until it is first assigned. */
 function onAssignment<Owner extends object, Key extends keyof Owner>(
   owner: Owner | undefined,
   key: Key,
@@ -254,7 +273,7 @@ function vitestTimeout(): TestTimeout | undefined {
   const test = findLongest(callers, ({ timeout }) => timeout);
   const ms = test?.timeout ?? worker?.config?.testTimeout;
   if (test === undefined || ms === undefined) return undefined;
-  // The versions that don't tell the timeout of a test don't enforce it after a synchronous test either.
+  // Vitest versions that don't expose a test's timeout also let a synchronous test exceed it.
   const isStrict = test.timeout !== undefined;
   return {
     ms,
@@ -281,7 +300,10 @@ interface JestState {
   readonly currentlyRunningTest?: JestTest | null;
 }
 
-/** These functions follow the asynchronous context. Older versions tell only the name. */
+/**
+ * Jest's functions that identify the running test by its asynchronous context. Older versions give only the test's
+ * name.
+ */
 interface JestMatchers {
   readonly state?: {
     readonly currentTestIdentity?: () => JestTest | undefined;
@@ -322,7 +344,7 @@ function jestTimeout(): TestTimeout | undefined {
 interface NodeTest {
   readonly parent?: NodeTest | null;
   readonly timeout?: number | null;
-  /** In nanoseconds. */
+  /** In nanoseconds, as from `process.hrtime.bigint()`. */
   readonly startTime?: bigint | null;
   readonly endTime?: bigint | null;
 }
@@ -333,7 +355,7 @@ const nodeTests = new Set<NodeTest>();
 const nodeOwners = new WeakMap<object, NodeTest>();
 const loadedModules = Reflect.get(process, 'moduleLoadList') as readonly string[] | undefined;
 if (process.env.NODE_TEST_CONTEXT ?? loadedModules?.includes('NativeModule test')) {
-  // That runner has such a hook already, so promises get little slower.
+  // `node:test` already has an async hook, so a second hook barely slows promises down.
   createHook({
     init: (_id, type, _trigger, resource: object) => {
       if (type === 'Test') nodeTests.add(resource);
