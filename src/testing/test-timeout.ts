@@ -184,7 +184,7 @@ function followVitest(): VitestWorker | undefined {
   onAssignment(worker, 'current', (task) => {
     if (task?.type === 'test' && task.result === undefined) followTimer(task);
     if (isConcurrent(task)) concurrentTask.enterWith(task);
-    // A test that isn't concurrent needs no label.
+    // A sequential test is identified by `current` alone, so it needs no asynchronous context.
     else if (task?.type === 'test') concurrentTask.disable();
   });
   return worker;

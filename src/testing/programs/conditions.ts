@@ -73,7 +73,7 @@ export async function simplifyConditions(failed: LiveRun): Promise<LiveRun> {
     if (run === undefined) return lower(at, Math.max(1, 10 * ms));
     best = run;
   };
-  // Lowering one offset can make room for another.
+  // Repeat until nothing changes: lowering one clock offset may allow another to be lowered.
   for (let before; before !== best;) {
     before = best;
     for (const { index } of failed.processes) await lower(index, 0);

@@ -80,7 +80,7 @@ export interface Situation {
   readonly failures: Failures;
   /** Whether a task may run a second time, like a redelivered webhook. */
   readonly mayRedeliver: (task: Task) => boolean;
-  /** The preemptions that a late reply or commit counts as. */
+  /** How many preemptions it costs to delay a reply or a commit. */
   readonly lateCost: number;
   readonly format: ScheduleFormat;
 }

@@ -227,7 +227,7 @@ export function startsWebCrypto(file: string, name: string): boolean {
   return file === 'node:internal/crypto/util' && name === 'jobPromise';
 }
 
-/** Whether this file implements `AbortSignal.timeout`. */
+/** Whether a file is the module of Node that implements `AbortSignal.timeout`. */
 export function isSignalModule(file: string): boolean {
   return file === 'node:internal/abort_controller';
 }

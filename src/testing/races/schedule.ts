@@ -31,7 +31,7 @@ export interface ScheduleSettings {
   readonly mocks: MockedHttp;
   readonly connectionUse: ConnectionUse;
   readonly failures: Failures;
-  /** The preemptions that a late reply or commit counts as. */
+  /** How many preemptions it costs to delay a reply or a commit. */
   readonly lateCost: number;
   readonly format: ScheduleFormat;
   /** Whether the tasks of an earlier schedule have used a socket. */

@@ -43,7 +43,7 @@ const requestChannel = 'http.server.request.start';
 /** A request that a server in this process is handling. */
 interface Served {
   readonly request: IncomingMessage;
-  /** The same request, as its client has written it. */
+  /** The queued request on the client's side of the connection. */
   readonly sent: PendingRequest | undefined;
   /** Whether the client has sent only its head, and the body follows "100 Continue". */
   readonly isHeadOnly: boolean;

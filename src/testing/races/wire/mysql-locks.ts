@@ -47,7 +47,7 @@ export async function findOtherWaiters(
   const threads = (await ask('show full processlist')) ?? [];
   for (const [id, , , , , , state = '', statement = ''] of threads) {
     if (!/^(?:User lock|Waiting for .* lock)$/.test(state)) continue;
-    // A thread that has been granted its lock shows this state until it wakes up.
+    // Check who holds the lock: a thread that has just been granted a lock still shows as waiting until it wakes up.
     const name =
       /get_lock\(\s*('[^'\\]*')/i.exec(statement)?.[1] ?? boundLockName(running.get(Number(id)));
     const holder = name && (await ask(`select is_used_lock(${name})`))?.[0]?.[0];

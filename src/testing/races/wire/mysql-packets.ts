@@ -164,6 +164,7 @@ export function asCommitted(packet: Buffer): Buffer {
   return copy;
 }
 
+/** Whether a packet is an ERR packet, by which the server reports that a command has failed. */
 export function isErrorPacket(packet: Buffer | undefined): boolean {
   return packet?.[4] === headers.error;
 }
@@ -194,6 +195,7 @@ export function mysqlPacket(sequence: number, body: string): Buffer {
   return packet;
 }
 
+/** Encodes an ERR packet with an error code and the generic SQLSTATE `HY000`. */
 export function errorPacket(sequence: number, code: number, text: string): Buffer {
   return mysqlPacket(sequence, `\u00ff${String.fromCharCode(code & 0xff, code >> 8)}#HY000${text}`);
 }

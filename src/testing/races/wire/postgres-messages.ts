@@ -2,7 +2,7 @@
 // section "Message Formats".
 import type { WireRequest } from './wire-protocol.ts';
 
-/** The letter that a message starts with. */
+/** A message's type, which is its first letter, such as `Q` for a query. */
 export function messageType(message: Buffer): string {
   return String.fromCharCode(message[0] ?? 0);
 }
