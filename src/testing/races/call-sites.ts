@@ -110,7 +110,7 @@ function framesOf(countMax: number, areAsync: boolean): readonly Caller[] {
   const sites = new Error().stack as unknown as readonly NodeJS.CallSite[];
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return sites
-    .filter((site) => ((site as { isAsync?: () => boolean }).isAsync?.() ?? false) === areAsync)
+    .filter((site) => site.isAsync() === areAsync)
     .map((site) => ({ file: pathOf(site.getFileName() ?? ''), name: site.getFunctionName() ?? '' }))
     .filter(({ file }) => file !== '' && !isOwn(file));
 }
