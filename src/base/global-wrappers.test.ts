@@ -1,6 +1,6 @@
 import { format } from 'node:util';
 import { describe, expect, it, vi } from 'vitest';
-import { controlDate, wrapInvisibly } from './global-wrappers.ts';
+import { controlDate, replaceFunction, wrapInvisibly } from './global-wrappers.ts';
 
 const stopAt = (time: number) => controlDate({ isOn: () => true, now: () => time });
 
@@ -41,4 +41,39 @@ it('shares the properties of a function with its wrapper, even frozen ones', () 
   expect([format(wrapper), String(wrapper)]).toEqual([format(original), String(original)]);
   Object.freeze(wrapper);
   expect([wrapper(), original.sides, Object.isFrozen(original)]).toEqual([4, 8, true]);
+});
+
+describe('replaceFunction', () => {
+  const original = () => 1;
+  const replacement = () => 2;
+
+  it('puts the previous function back', () => {
+    const holder = { read: original };
+    const restore = replaceFunction(holder, 'read', replacement);
+    const during = holder.read();
+    restore();
+    expect([during, holder.read]).toEqual([2, original]);
+  });
+
+  it('leaves no own property in place of an inherited function', () => {
+    const holder = Object.create({ read: original }) as object;
+    replaceFunction(holder, 'read', replacement)();
+    expect(Object.keys(holder)).toEqual([]);
+  });
+
+  it('keeps a function that other code has installed since', () => {
+    const holder = { read: original };
+    const restore = replaceFunction(holder, 'read', replacement);
+    holder.read = () => 3;
+    restore();
+    expect(holder.read()).toBe(3);
+  });
+
+  it('throws for a read-only property only if the replacement is required', () => {
+    const holder = Object.freeze({ read: original });
+    expect(() => replaceFunction(holder, 'read', replacement)()).not.toThrow();
+    expect(() => replaceFunction(holder, 'read', replacement, { isRequired: true })).toThrow(
+      TypeError,
+    );
+  });
 });

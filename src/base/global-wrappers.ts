@@ -98,6 +98,29 @@ function wrapDate(original: DateConstructor): StandIn {
 
 type AnyFunction = (...given: never[]) => unknown;
 
+/**
+ * Replaces a function of an object, such as `Math.random`. Returns a function that puts the previous function back,
+ * unless other code, such as fake timers, has replaced it again since.
+ *
+ * @param options - `isRequired`: whether a read-only property throws a TypeError. By default, it stays as it is.
+ */
+export function replaceFunction(
+  holder: object,
+  key: PropertyKey,
+  replacement: AnyFunction,
+  { isRequired = false } = {},
+): () => void {
+  const previous: unknown = Reflect.get(holder, key);
+  const isOwn = Object.hasOwn(holder, key);
+  if (isRequired) (holder as Record<PropertyKey, unknown>)[key] = replacement;
+  else Reflect.set(holder, key, replacement);
+  return () => {
+    if (Reflect.get(holder, key) !== replacement) return;
+    if (isOwn) Reflect.set(holder, key, previous);
+    else Reflect.deleteProperty(holder, key);
+  };
+}
+
 /** How a wrapper differs from its original. */
 interface Changes {
   /** The trap itself, so that a call adds no frame of this module to the stack. */

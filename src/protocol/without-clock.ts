@@ -2,7 +2,12 @@
  * Keeps steps and properties repeatable. While they run, the clock, random numbers and timers are replaced by functions
  * that throw, or that give a fixed value.
  */
-import { controlDate, wrapInvisibly, type DateClock } from '../base/global-wrappers.ts';
+import {
+  controlDate,
+  replaceFunction,
+  wrapInvisibly,
+  type DateClock,
+} from '../base/global-wrappers.ts';
 import { memoize } from '../base/maps.ts';
 import { nodeSources } from './node-sources.ts';
 
@@ -304,9 +309,9 @@ export function refuseInSteps<Key extends PropertyKey>(
   const original = owner?.[key];
   if (owner === undefined || typeof original !== 'function') return;
   const wrapper = guard(original as () => unknown, refuse, isRefused);
-  owner[key] = wrapper;
-  if (!areRareClocksWrapped)
-    unwrapRareClocks.push(() => owner[key] === wrapper && (owner[key] = original));
+  // A function that silently stayed unwrapped would let a chart read the clock unnoticed.
+  const restore = replaceFunction(owner, key, wrapper, { isRequired: true });
+  if (!areRareClocksWrapped) unwrapRareClocks.push(restore);
 }
 
 function guard(

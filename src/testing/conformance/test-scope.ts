@@ -1,5 +1,5 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
-import { wrapInvisibly } from '../../base/global-wrappers.ts';
+import { replaceFunction, wrapInvisibly } from '../../base/global-wrappers.ts';
 import { openSandbox } from '../programs/sandbox.ts';
 import { Supervisor } from '../programs/sandboxed-code.ts';
 import { stopDateAt } from '../../protocol/clock-time.ts';
@@ -153,8 +153,5 @@ function countRaces(name: 'race' | 'any'): () => void {
       return original.call(self, promises);
     },
   });
-  Reflect.set(Promise, name, wrapper);
-  return () => {
-    if (Reflect.get(Promise, name) === wrapper) Reflect.set(Promise, name, original);
-  };
+  return replaceFunction(Promise, name, wrapper);
 }

@@ -9,7 +9,12 @@ import os from 'node:os';
 import { performance as nodePerformance } from 'node:perf_hooks';
 import { types } from 'node:util';
 import zlib from 'node:zlib';
-import { controlDate, wrapInvisibly, type DateClock } from '../../base/global-wrappers.ts';
+import {
+  controlDate,
+  replaceFunction,
+  wrapInvisibly,
+  type DateClock,
+} from '../../base/global-wrappers.ts';
 import { listTemporalClocks } from '../../base/temporal-clock.ts';
 import { wrapDateNow } from '../../protocol/without-clock.ts';
 import {
@@ -103,7 +108,6 @@ export function wrapFunction([holder, name, virtual, inSchedule]: Override):
   (() => void) | undefined {
   const present: unknown = Reflect.get(holder, name);
   if (typeof present !== 'function' || wrappers.has(present)) return undefined;
-  const isOwn = Object.hasOwn(holder, name);
   const original = (Reflect.get(present, originalKey) ?? present) as () => unknown;
   const wrapper: typeof original = wrapInvisibly(original, {
     get: (key, receiver) => (key === originalKey && receiver === wrapper ? original : undefined),
@@ -120,12 +124,7 @@ export function wrapFunction([holder, name, virtual, inSchedule]: Override):
     },
   });
   wrappers.add(wrapper);
-  Reflect.set(holder, name, wrapper);
-  return () => {
-    if (Reflect.get(holder, name) !== wrapper) return;
-    if (isOwn) Reflect.set(holder, name, present);
-    else Reflect.deleteProperty(holder, name);
-  };
+  return replaceFunction(holder, name, wrapper);
 }
 
 /**

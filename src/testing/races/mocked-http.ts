@@ -1,6 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
 import { types } from 'node:util';
+import { replaceFunction } from '../../base/global-wrappers.ts';
 import { currentCallSite } from './call-sites.ts';
 import { codeOf, type Spy } from './client-shapes.ts';
 import { mockedRequest, savedMock, type SearchNote } from './notes.ts';
@@ -63,10 +64,7 @@ export class MockedHttp {
         return this.#fetch(send, ...args);
       },
     });
-    Reflect.set(globalThis, 'fetch', watched);
-    this.#restore = () => {
-      if (globalThis.fetch === watched) Reflect.set(globalThis, 'fetch', original);
-    };
+    this.#restore = replaceFunction(globalThis, 'fetch', watched);
   }
 
   /**

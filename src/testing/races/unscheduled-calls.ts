@@ -4,7 +4,7 @@
  */
 import childProcess from 'node:child_process';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
-import { wrapInvisibly } from '../../base/global-wrappers.ts';
+import { replaceFunction, wrapInvisibly } from '../../base/global-wrappers.ts';
 import { scheduleClock, unwrappedClocks } from './schedule-clock.ts';
 import { callers, inspectorId, isLibrary } from './call-sites.ts';
 import { isClass, methodsOf } from './client-shapes.ts';
@@ -39,8 +39,7 @@ export function watchSynchronousEffects(): () => void {
         return Reflect.apply(original, self, given);
       },
     });
-    Reflect.set(holder, name, wrapper);
-    return () => Reflect.get(holder, name) === wrapper && Reflect.set(holder, name, original);
+    return replaceFunction(holder, name, wrapper);
   });
   syncBuiltinESMExports();
   return () => {

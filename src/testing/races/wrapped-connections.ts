@@ -3,6 +3,7 @@
  * because its `close` or `release` may do work that a killed task can't.
  */
 import { EventEmitter } from 'node:events';
+import { replaceFunction } from '../../base/global-wrappers.ts';
 import { awaiters, callers, isLibrary, type Caller } from './call-sites.ts';
 import { hasProperties } from './client-shapes.ts';
 import { killedMessage, ownTask, runIn, type Task } from './task.ts';
@@ -61,10 +62,7 @@ export function watchCheckouts(isDriver: (client: object) => boolean): () => voi
       note(event, client);
     return original.apply(this, args);
   }
-  Reflect.set(prototype, 'emit', emit);
-  return () => {
-    if (Reflect.get(prototype, 'emit') === emit) Reflect.set(prototype, 'emit', original);
-  };
+  return replaceFunction(prototype, 'emit', emit);
 }
 
 /** Whether a client is a connection pool, where each query may use a different connection. */
