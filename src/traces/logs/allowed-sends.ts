@@ -1,4 +1,4 @@
-import type { LoggedProcess, LoggedReceipt, SendVerdict } from '../../protocol/log-rules.ts';
+import type { LoggedProcess, SendVerdict } from '../../protocol/log-rules.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isObject } from '../../protocol/records.ts';
 import type { ProcessId } from '../../protocol/role.ts';
@@ -10,23 +10,10 @@ import {
   type ReferenceProcess,
 } from '../../engine/reference/reference-steps.ts';
 import type { EventData } from '../../engine/system/action.ts';
-import type { Explanation } from './explain-event.ts';
+import type { Explanation, OpenReceipt } from './explanation.ts';
 
 /** How many of its last receipts a process can still answer. */
 const receiptsMax = 256;
-
-/** The fields of messages that log rules have not compared, as paths such as `appended.index`. */
-export interface UncheckedFields {
-  /** The log has them, but the protocol doesn't. */
-  readonly ignored: readonly string[];
-  /** The protocol has them, but the log doesn't. */
-  readonly assumed: readonly string[];
-}
-
-/** A receipt, with the type and receiver of each reply so far. */
-export interface OpenReceipt extends LoggedReceipt {
-  readonly replies: readonly string[];
-}
 
 /**
  * The explanation after a process sends a message that its log rules allow, and its chart has not just emitted.

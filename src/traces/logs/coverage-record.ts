@@ -10,7 +10,7 @@ import { publicStart } from '../../engine/reference/public-step.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
 import { startedStep, TimerNames } from '../../engine/reference/reference-steps.ts';
 import type { System } from '../../engine/system/system.ts';
-import type { FollowedStep } from './explain-event.ts';
+import type { FollowedStep } from './explanation.ts';
 
 /** Where the states and transitions of a protocol can be visited, apart from a check. */
 export const coverageSources = ['tests', 'runs', 'production'] as const;

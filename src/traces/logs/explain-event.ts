@@ -6,18 +6,15 @@ import { withLogRules } from '../../protocol/log-rules.ts';
 import { nonceType, type ProcessId } from '../../protocol/role.ts';
 import type { View } from '../../protocol/view.ts';
 import { nodesOf } from '../../engine/statechart/chart.ts';
-import { canonical, jsonData } from '../../protocol/plain-data.ts';
-import { networkBetween } from '../../protocol/server.ts';
+import { jsonData } from '../../protocol/plain-data.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import { labelOf, type Action, type EventData } from '../../engine/system/action.ts';
 import { jsonKey } from '../../engine/system/steps.ts';
 import {
   chartStep,
-  queueFor,
   emitAll,
   messageKey,
-  ordersFrom,
   startedStep,
   TimerNames,
   type ReferenceMessage,
@@ -32,63 +29,18 @@ import {
   sendByRules,
   withoutUnsent,
   withReceipt,
-  type OpenReceipt,
-  type UncheckedFields,
 } from './allowed-sends.ts';
 import type { LoggedEvent, OptionalKind } from './logged-event.ts';
 import { startTime } from '../../protocol/clock-time.ts';
-
-/** More messages in flight to one process than this count as lost, if the network may lose messages. */
-const inFlightMax = 1000;
-/** The maximum number of messages to one process that were received, or may have been, and can arrive again. */
-const repeatedMax = 100;
-/** A step of the protocol that explains an event, or that the log leaves out. */
-export interface FollowedStep {
-  readonly action: Action;
-  readonly before: ReferenceState;
-  readonly after: ReferenceState;
-}
-
-/** One behavior of the protocol that explains the events so far. */
-export interface Explanation {
-  readonly state: ReferenceState;
-  /** The state before the last event. */
-  readonly before: ReferenceState;
-  /** The emissions of each process that are not logged yet. */
-  readonly owed: ReadonlyMap<ProcessId, readonly EventData[]>;
-  /** The messages in flight that processes with log rules have not logged yet, and may omit. */
-  readonly unsent: readonly ReferenceMessage[];
-  /** The last receipts of each process with log rules, since its start. */
-  readonly receipts: ReadonlyMap<ProcessId, readonly OpenReceipt[]>;
-  readonly uncheckedFields: UncheckedFields;
-  /** The processes that have started. */
-  readonly started: ReadonlySet<ProcessId>;
-  /** The state of each crashed process before its crash. */
-  readonly beforeCrash: ReadonlyMap<ProcessId, ReferenceProcess>;
-  /** The steps of the last event, after those that are missing in the log. */
-  readonly steps: readonly FollowedStep[];
-  /** The steps since the last event. */
-  readonly missing: readonly FollowedStep[];
-  /** The number of steps and faults that it assumes to be missing in the log. */
-  readonly unlogged: number;
-  /** The safety properties that a step on the way has violated. */
-  readonly violated: readonly string[];
-  /** Those that the steps of the last event have violated, or those before it that are missing in the log. */
-  readonly violatedNow: readonly string[];
-  /** The index of each process's input. */
-  readonly inputs: readonly number[];
-  /** The steps of the events so far, the last one first. */
-  readonly path: Path | undefined;
-}
-
-/** The steps of an event, and those before it. */
-export interface Path {
-  readonly steps: readonly FollowedStep[];
-  /** The number of events up to this one. */
-  readonly events: number;
-  /** Undefined for the first event, and for old ones that are no longer needed. */
-  before: Path | undefined;
-}
+import {
+  atTimeOf,
+  emissionText,
+  isSameEvent,
+  processIn,
+  type Explanation,
+  type FollowedStep,
+} from './explanation.ts';
+import { LogNetwork } from './log-network.ts';
 
 /**
  * Finds the steps of a model that explain an event of a log, after an explanation of those before it.
@@ -99,8 +51,7 @@ export class EventExplainer {
   readonly model: Model;
   /** An explanation of no events. */
   readonly first: Explanation;
-  /** The processes to which so many messages were in flight that the oldest were forgotten. */
-  readonly forgottenFor = new Set<ProcessId>();
+  readonly network: LogNetwork;
   readonly #names: TimerNames;
   readonly #reference: Reference;
   readonly #unlogged: ReadonlySet<OptionalKind | 'answer'>;
@@ -110,8 +61,6 @@ export class EventExplainer {
   #needsTimes = false;
   /** For each process, whether its first step reads the clock. */
   #startsReadClock: readonly boolean[] = [];
-  /** The messages in flight that were received before. */
-  readonly #repeatable = new WeakSet<ReferenceMessage>();
 
   constructor(
     given: Model,
@@ -126,6 +75,7 @@ export class EventExplainer {
     this.#keepsPath = keepsPath;
     const model = isExact ? given : withLogRules(given, (id) => !this.isHidden(id, 'sent'));
     this.model = model;
+    this.network = new LogNetwork(model, this.#unlogged);
     this.#names = new TimerNames(model);
     this.#reference = new Reference(model, startTime);
     const state = this.#reference.start(0);
@@ -233,7 +183,7 @@ export class EventExplainer {
         ? state.letters
             .filter((one) => !explanation.unsent.includes(one))
             .filter((one, index, all) => one.to === id && isFirst(one, index, all))
-            .map((one) => this.#deliveryByKey(state, one) ?? [])
+            .map((one) => this.network.deliveryByKey(state, one) ?? [])
         : []),
     ];
     return candidates.flatMap((actions) => {
@@ -332,14 +282,14 @@ export class EventExplainer {
     const { process: id } = event;
     const { loss, duplication } = this.model.network;
     const ways: (readonly Action[])[] = [];
-    if (event.kind === 'received' && this.#networkFor(event.message, id).order === 'fifo') {
-      const way = this.deliveryOf(explanation.state, event.message, id) ?? [];
+    if (event.kind === 'received' && this.network.networkFor(event.message, id).order === 'fifo') {
+      const way = this.network.deliveryOf(explanation.state, event.message, id) ?? [];
       const delivery = way.at(-1);
       if (delivery?.kind === 'deliver' && duplication !== undefined) {
         ways.push([...way.slice(0, -1), { ...delivery, kind: 'duplicate' }, delivery]);
       }
       if (way[0]?.kind === 'reorder' && loss !== undefined) {
-        ways.push(this.deliveryOf(explanation.state, event.message, id, true) ?? []);
+        ways.push(this.network.deliveryOf(explanation.state, event.message, id, true) ?? []);
       }
     }
     if (event.kind === 'started' && this.model.faults.crash?.amnesia !== undefined) {
@@ -372,8 +322,9 @@ export class EventExplainer {
     if (!crashesNext && logRules.ignores?.(event.message, asRulesSee(process)) !== true) return [];
     const next = this.#beforeStep(explanation, id);
     const { state, unlogged } = next;
-    const isKept = this.#networkFor(event.message, id).delivery === 'keeps';
-    const delivered = this.#after(next, this.deliveryOf(state, event.message, id) ?? []) ?? next;
+    const isKept = this.network.networkFor(event.message, id).delivery === 'keeps';
+    const delivered =
+      this.#after(next, this.network.deliveryOf(state, event.message, id) ?? []) ?? next;
     const letters = state.letters.filter((one) => isKept || one.to !== id);
     if (!isKept) letters.push(...delivered.state.letters.filter((one) => one.to === id));
     return [
@@ -429,7 +380,7 @@ export class EventExplainer {
       return [
         {
           ...whole,
-          state: this.#pruned(state),
+          state: this.network.pruned(state),
           owed: new Map([...whole.owed, [id, emitted]]),
           beforeCrash: new Map([...whole.beforeCrash, [id, running]]),
           steps,
@@ -479,19 +430,22 @@ export class EventExplainer {
         return this.#stimulated(explanation, process, event.event);
       case 'received': {
         const { type, from } = event.message;
-        const steps = this.deliveryOf(state, event.message, id);
+        const steps = this.network.deliveryOf(state, event.message, id);
         if (steps === undefined) {
           return `${id} receives "${type}" from ${String(from)}, which did not send it.`;
         }
         const received = this.#after(explanation, steps);
         if (received !== undefined) {
-          this.#noteRepeatable(received.state, event.message, id);
+          this.network.noteRepeatable(received.state, event.message, id);
           return received;
         }
         // In a network that keeps messages, ignoring one changes nothing, so the model has no action for it.
-        const request = { ...(this.#sentByRules(state, event.message, id) ?? event.message), from };
+        const request = {
+          ...(this.network.sentByRules(state, event.message, id) ?? event.message),
+          from,
+        };
         const isIgnored =
-          this.#networkFor(event.message, id).delivery === 'keeps' &&
+          this.network.networkFor(event.message, id).delivery === 'keeps' &&
           process.wake === undefined &&
           !this.#handles(state, process, request);
         if (!isIgnored) return `${id} can't receive "${type}" now.`;
@@ -612,7 +566,7 @@ export class EventExplainer {
       .reduce((before, request) => withReceipt(before, process, request), explanation);
     const next = sendByRules(this.model, informed, process, data);
     if (typeof next === 'string') return next;
-    return { ...next, state: this.#pruned(next.state), before: state, steps: [] };
+    return { ...next, state: this.network.pruned(next.state), before: state, steps: [] };
   }
 
   /** Compares an emission with those of the chart's last step, and then with the log rules. */
@@ -636,18 +590,10 @@ export class EventExplainer {
     return logRules !== undefined && 'to' in data ? sendByChart(this.model, next, id, data) : next;
   }
 
-  /** A received message as the chart understands it, if its sender has log rules. Of equal ones in the log, the last counts. */
-  #sentByRules(state: ReferenceState, { from, ...message }: EventData, to: ProcessId) {
-    if (this.model.processes.find(({ id }) => id === from)?.logRules === undefined)
-      return undefined;
-    const key = messageKey(String(from), to, message);
-    return state.letters.findLast((one) => one.key === key)?.message;
-  }
-
   /** Whether an event receives a message that lacks a field, so that its meaning depends on when it was sent. */
   isAmbiguous({ state }: Explanation, event: LoggedEvent): boolean {
     if (event.kind !== 'received') return false;
-    const understood = this.#sentByRules(state, event.message, event.process);
+    const understood = this.network.sentByRules(state, event.message, event.process);
     if (
       understood === undefined ||
       Object.keys(understood).every((field) => field in event.message)
@@ -665,7 +611,7 @@ export class EventExplainer {
     const { from, ...message } = event.message;
     const sender = String(from);
     if (this.isHidden(sender, 'sent')) return false;
-    if (this.#sentByRules(state, event.message, event.process) !== undefined) {
+    if (this.network.sentByRules(state, event.message, event.process) !== undefined) {
       const key = messageKey(sender, event.process, message);
       return state.letters.every((one) => one.key !== key || unsent.includes(one));
     }
@@ -679,64 +625,6 @@ export class EventExplainer {
     return (owed.get(id) ?? []).filter((event) => {
       return !this.isHidden(id, 'to' in event ? 'sent' : 'observed');
     });
-  }
-
-  /** The actions that deliver a message in flight; undefined if it isn't. */
-  deliveryOf(
-    state: ReferenceState,
-    received: EventData,
-    to: ProcessId,
-    prefersLoss = false,
-  ): readonly Action[] | undefined {
-    const { from, ...logged } = received;
-    const key = messageKey(String(from), to, logged);
-    const message = this.#sentByRules(state, received, to) ?? logged;
-    return this.#deliveryByKey(state, { from: String(from), to, message, key }, prefersLoss);
-  }
-
-  #deliveryByKey(
-    state: ReferenceState,
-    { from: sender, to, message, key: wanted }: Omit<ReferenceMessage, 'due' | 'isReceived'>,
-    prefersLoss = false,
-  ): readonly Action[] | undefined {
-    const channel = queueFor(this.model, state, { from: sender, to, message });
-    const mayArriveSo = (sent: EventData) =>
-      ordersFrom(this.model, sender, sent)
-        .slice(1)
-        .some((order) => messageKey(sender, to, order) === wanted);
-    const at = channel.findIndex((queued) => queued.key === wanted || mayArriveSo(queued.message));
-    if (at < 0) return undefined;
-    const { key, message: sent } = channel[at]!;
-    const subject = {
-      process: to,
-      from: sender,
-      ...(key === wanted ? { message } : { message: sent, received: message }),
-    };
-    const { order, loss, duplication, reordering, delivery } = networkBetween(this.model, {
-      from: sender,
-      to,
-    });
-    if (order === 'fifo') {
-      const isLate = at > 0 && reordering !== undefined && !(prefersLoss && loss !== undefined);
-      // The messages ahead of it were lost, or it has overtaken them.
-      const ahead = isLate || loss === undefined ? [] : channel.slice(0, at);
-      return [
-        ...(isLate ? [{ kind: 'reorder', ...subject } as const] : []),
-        ...ahead.map((one) => {
-          return { kind: 'drop', process: to, from: sender, message: one.message } as const;
-        }),
-        { kind: 'deliver', ...subject },
-      ];
-    }
-    // A message that can arrive twice stays in flight, in case it does.
-    const staysInFlight = duplication !== undefined && delivery !== 'keeps';
-    const copies: readonly Action[] = staysInFlight ? [{ kind: 'duplicate', ...subject }] : [];
-    return [...copies, { kind: 'deliver', ...subject }];
-  }
-
-  /** The network over which a received message has come. */
-  #networkFor({ from }: EventData, to: ProcessId) {
-    return networkBetween(this.model, { from: String(from), to });
   }
 
   /** The explanation after some actions; undefined if one of them is not enabled. */
@@ -776,47 +664,12 @@ export class EventExplainer {
     return {
       ...explanation,
       before: explanation.state,
-      state: this.#pruned(state),
+      state: this.network.pruned(state),
       owed,
       unsent,
       receipts,
       steps,
     };
-  }
-
-  /** Notes that a message stays in flight only in case it arrives again. */
-  #noteRepeatable(state: ReferenceState, { from, ...message }: EventData, to: ProcessId): void {
-    const { duplication, delivery } = networkBetween(this.model, { from: String(from), to });
-    if (duplication === undefined && delivery !== 'keeps') return;
-    const key = messageKey(String(from), to, message);
-    const left = state.letters.findLast((one) => one.key === key);
-    if (left !== undefined) this.#repeatable.add(left);
-  }
-
-  /** Forgets the oldest messages that were received, and the oldest ones that the network may have lost. */
-  #pruned(state: ReferenceState): ReferenceState {
-    const { loss, duplication, delivery } = this.model.network;
-    const isReceiptLogged = !this.#unlogged.has('received');
-    const mayRemain = (loss ?? duplication) !== undefined || delivery === 'keeps';
-    if ((!mayRemain && isReceiptLogged) || state.letters.length <= repeatedMax) return state;
-    const left = new Map<string, number>();
-    const keys = new Set<string>();
-    const letters = state.letters.toReversed().filter((letter) => {
-      // A message that can arrive any number of times need not be in flight twice.
-      const isKeptOnce =
-        duplication !== undefined || networkBetween(this.model, letter).delivery === 'keeps';
-      if (isKeptOnce && keys.size === keys.add(letter.key).size) return false;
-      const isRepeated = !isReceiptLogged || this.#repeatable.has(letter);
-      const group = `${letter.to} ${isRepeated}`;
-      const count = (left.get(group) ?? 0) + 1;
-      left.set(group, count);
-      const isKept = count <= (isRepeated ? repeatedMax : inFlightMax);
-      if (!isKept) this.forgottenFor.add(letter.to);
-      return isKept;
-    });
-    return letters.length === state.letters.length
-      ? state
-      : { ...state, letters: letters.reverse() };
   }
 }
 
@@ -837,38 +690,13 @@ function declaredAs({ declaration, state }: ReferenceProcess, logged: EventData)
   return lossy.find((stimulus) => jsonKey(stimulus) === jsonKey(logged)) ?? logged;
 }
 
-/** The explanation when the clocks show the time of an event. Steps that the log leaves out have that of the event before. */
-function atTimeOf({ now }: LoggedEvent, explanation: Explanation): Explanation {
-  if (typeof now !== 'number') return explanation;
-  const { state } = explanation;
-  const loggedNowMax = Math.max(now, state.loggedNowMax ?? now);
-  return { ...explanation, state: { ...state, loggedNow: now, loggedNowMax } };
-}
-
-/** A process in a state. */
-export function processIn(state: ReferenceState, id: ProcessId): ReferenceProcess {
-  return state.processes.find(({ declaration }) => declaration.id === id) as ReferenceProcess;
-}
-
 function emissionsOf({ emissions }: LocalStep): readonly EventData[] {
   return emissions.map(({ event }) => event as EventData);
-}
-
-/** Whether two messages or observations are equal. */
-export function isSameEvent(left: EventData, right: EventData): boolean {
-  return left.type === right.type && canonical(left, 'a message') === canonical(right, 'a message');
 }
 
 /** Whether a chart takes a step in an action. */
 function isChartStep({ kind }: Action): boolean {
   return ['deliver', 'timeout', 'stimulus', 'answer', 'restart'].includes(kind);
-}
-
-/** @param hasFields - Whether to add the fields of the message, as JSON. */
-function emissionText({ type, to, ...fields }: EventData, hasFields = false): string {
-  const receiver = typeof to === 'string' ? ` to ${to}` : '';
-  const content = hasFields ? ` with ${JSON.stringify(jsonData(fields))}` : '';
-  return `"${type}"${receiver}${content}`;
 }
 
 /** Whether the steps of a log are checked against a property. */

@@ -2,15 +2,16 @@ import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { Action, EventData } from '../../engine/system/action.ts';
 import { replaced, type ReferenceState } from '../../engine/reference/reference-steps.ts';
-import { withOpaqueTexts, type UncheckedFields } from './allowed-sends.ts';
+import { withOpaqueTexts } from './allowed-sends.ts';
 import {
-  EventExplainer,
   isSameEvent,
   processIn,
   type Explanation,
   type FollowedStep,
   type Path,
-} from './explain-event.ts';
+  type UncheckedFields,
+} from './explanation.ts';
+import { EventExplainer } from './explain-event.ts';
 import type { LoggedEvent, OptionalKind } from './logged-event.ts';
 
 /** Why no behavior of the protocol explains an event. */
@@ -225,7 +226,7 @@ export class LogFollower {
       );
     return (
       !isRepeated &&
-      this.#steps.deliveryOf(this.#best.state, event.message, event.process) === undefined
+      this.#steps.network.deliveryOf(this.#best.state, event.message, event.process) === undefined
     );
   }
 
@@ -446,8 +447,8 @@ export class LogFollower {
     const allowed = isEmission ? [] : this.#steps.allowed(this.#best, id);
     const isEarly =
       event.kind === 'received' &&
-      this.#steps.deliveryOf(this.#best.state, event.message, id) === undefined;
-    const isForgotten = isEarly && this.#steps.forgottenFor.has(id);
+      this.#steps.network.deliveryOf(this.#best.state, event.message, id) === undefined;
+    const isForgotten = isEarly && this.#steps.network.forgottenFor.has(id);
     const limit = isForgotten
       ? `the message is one of the oldest to ${id}, which were assumed to be lost`
       : this.limit;
