@@ -97,7 +97,8 @@ export { searchWorkers } from '../searches/plain/parallel-rounds.ts';
 export type { Workers } from '../engine/explore/workers.ts';
 export type { IdleMessages, IdleType, StateProfile } from '../check/coverage/state-profile.ts';
 export type { ValueCount } from '../searches/value-counts.ts';
-export type { CoverageItem, CoverageKind, SpecCoverage } from '../searches/exercised-parts.ts';
+export type { CoverageItem, CoverageKind } from '../searches/coverage-log.ts';
+export type { SpecCoverage } from '../searches/exercised-parts.ts';
 export type {
   MachineFinding,
   MachineFindingKind,
@@ -159,7 +160,7 @@ export { shortenTrace, type ActionsTaken } from '../searches/walks/shorten.ts';
 export { abstractTrace, type AbstractStep, type AbstractTrace } from '../engine/refinement.ts';
 
 // Compare logs with the protocol.
-export type { FollowedStep } from '../traces/logs/explain-event.ts';
+export type { FollowedStep } from '../traces/logs/explanation.ts';
 export {
   isExplained,
   LogFollower,

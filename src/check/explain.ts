@@ -2,13 +2,8 @@
  * The last stage of a check: computes the explained traces, the doubts and the coverage that a report shows. So the
  * code in `report/` only formats data, and never runs the model.
  */
-import {
-  isCoverageCostly,
-  partKey,
-  partsOnTrace,
-  type CoverageItem,
-  type SpecCoverage,
-} from '../searches/exercised-parts.ts';
+import { partKey, type CoverageItem } from '../searches/coverage-log.ts';
+import { isCoverageCostly, partsOnTrace, type SpecCoverage } from '../searches/exercised-parts.ts';
 import { worstViolation, type PropertyResult } from '../engine/verdict/verdict.ts';
 import { isUntried } from './machine/findings.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';

@@ -4,7 +4,7 @@
  */
 import type { SearchResult } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../base/errors.ts';
-import { partKey, type CoverageItem } from '../searches/exercised-parts.ts';
+import { partKey, type CoverageItem } from '../searches/coverage-log.ts';
 import { neighborsOf, type Model } from '../protocol/model.ts';
 import { CheckRun } from './check-run.ts';
 import { withDefaultHorizon } from '../engine/system/time/horizon.ts';

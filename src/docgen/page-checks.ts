@@ -16,7 +16,7 @@ import { withQualified, type PageCheck } from './doubts.ts';
 import { contradicts, verdictsIn } from './recorded.ts';
 import { exploredStepsOf } from '../check/coverage/explored-steps.ts';
 import { asking, mutatedSize } from './catching-sizes.ts';
-import { partKey } from '../searches/exercised-parts.ts';
+import { partKey } from '../searches/coverage-log.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { CheckResult, Search } from '../check/result.ts';
 import type { CountedSteps, Question, StudyOptions, TrialOutcome } from './study.ts';

@@ -13,7 +13,7 @@ import { failureTexts, networkText } from '../report/text/model-text.ts';
 import { counted, shellWord } from '../report/text-layout.ts';
 import { mergedSteps } from '../check/coverage/explored-steps.ts';
 import { messageFields } from '../check/coverage/message-fields.ts';
-import type { CoverageItem } from '../searches/exercised-parts.ts';
+import type { CoverageItem } from '../searches/coverage-log.ts';
 import { sizesCatching } from './catching-sizes.ts';
 import type { Figures } from './figures.ts';
 import {

@@ -9,7 +9,7 @@ import type { Abilities } from '../check/plan.ts';
 import type { PageCheck } from './doubts.ts';
 import type { RecordedResults } from './recorded.ts';
 import type { ExploredSteps } from '../check/coverage/explored-steps.ts';
-import type { CoverageItem, CoverageKind } from '../searches/exercised-parts.ts';
+import type { CoverageItem, CoverageKind } from '../searches/coverage-log.ts';
 import {
   bugsAgainst,
   includesDeclaredModel,

@@ -5,7 +5,8 @@ import { finish } from '../../../src/engine/explore/pausable.ts';
 import type { Property } from '../../../src/protocol/property.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { Climb } from '../../../src/searches/climb/climb.ts';
-import { partKey, partsOnTrace } from '../../../src/searches/exercised-parts.ts';
+import { partKey } from '../../../src/searches/coverage-log.ts';
+import { partsOnTrace } from '../../../src/searches/exercised-parts.ts';
 
 const asCommand = { search: 'auto', agesFirst: true } as const;
 

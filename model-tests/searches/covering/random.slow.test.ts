@@ -12,7 +12,7 @@ import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { isCoverable } from '../../../src/engine/system/unbounded-messages.ts';
 import { CheckRun } from '../../../src/check/check-run.ts';
 import { runCheck } from '../../../src/check/plan.ts';
-import { partKey } from '../../../src/searches/exercised-parts.ts';
+import { partKey } from '../../../src/searches/coverage-log.ts';
 import { coveringCoverage } from '../../../src/searches/covering/measure-coverage.ts';
 import { CoveringRun, type CoveringOptions } from '../../../src/searches/covering/covering-run.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';

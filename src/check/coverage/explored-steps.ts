@@ -10,7 +10,7 @@ import type { Action } from '../../engine/system/action.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import { System } from '../../engine/system/system.ts';
 import type { SearchRun } from '../../engine/verdict/search-run.ts';
-import { CoverageLog, declareParts, partKey, partMarks } from '../../searches/exercised-parts.ts';
+import { CoverageLog, declareParts, partKey, partMarks } from '../../searches/coverage-log.ts';
 import { searchedRun } from '../../traces/simulation/state-graph.ts';
 import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';

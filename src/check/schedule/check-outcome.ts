@@ -3,7 +3,7 @@
  * the search whose numbers of states the outcome reports, and fills in the fields that describe single searches. Users'
  * scripts read these fields, but no verdict depends on them.
  */
-import { partKey } from '../../searches/exercised-parts.ts';
+import { partKey } from '../../searches/coverage-log.ts';
 import { growthOf, setsWithEqualItems, type Growth } from '../../searches/growth.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import type { AgingResult, PropertyResult, Verdict } from '../../engine/verdict/verdict.ts';

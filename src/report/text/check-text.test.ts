@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Model } from '../../protocol/model.ts';
 import type { FaultLevels } from '../../check/fault-levels.ts';
-import type { CoverageItem } from '../../searches/exercised-parts.ts';
+import type { CoverageItem } from '../../searches/coverage-log.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { levelsJson } from '../../api/reports.ts';
 import { completenessText, searchText, type CheckTextOptions } from './check-text.ts';

@@ -1,5 +1,5 @@
 import type { ExplainedCheck } from '../../check/explain.ts';
-import type { CoverageItem } from '../../searches/exercised-parts.ts';
+import type { CoverageItem } from '../../searches/coverage-log.ts';
 import { onOneLine } from '../text-layout.ts';
 
 interface NeverOptions {

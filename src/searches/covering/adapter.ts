@@ -8,7 +8,8 @@
  * networks and timeouts in which it could, and `CoveringRun` verifies what the properties read and which messages are
  * obsolete.
  */
-import { partKey, type SpecCoverage } from '../exercised-parts.ts';
+import { partKey } from '../coverage-log.ts';
+import type { SpecCoverage } from '../exercised-parts.ts';
 import { coveringCoverage } from './measure-coverage.ts';
 import { CoveringRun } from './covering-run.ts';
 import { isCoverable, whyMessagesHinder } from '../../engine/system/unbounded-messages.ts';

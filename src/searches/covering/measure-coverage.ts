@@ -1,6 +1,7 @@
 import type { CoveringRun } from './covering-run.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import { coverageOfSearch, marksIn, type SpecCoverage } from '../exercised-parts.ts';
+import { marksIn } from '../coverage-log.ts';
+import { coverageOfSearch, type SpecCoverage } from '../exercised-parts.ts';
 
 /** Measures which parts of the spec the states of a covering search exercise. The search need not be complete. */
 export function coveringCoverage(

@@ -5,13 +5,8 @@ import { SetPredicate } from './set-predicate.ts';
 import type { StateSpace } from './state-space.ts';
 import { examinerOf } from '../../engine/system/predicate.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
-import {
-  coverageOfSearch,
-  marksIn,
-  type CoverageLog,
-  type CoverageMark,
-  type SpecCoverage,
-} from '../exercised-parts.ts';
+import { marksIn, type CoverageLog, type CoverageMark } from '../coverage-log.ts';
+import { coverageOfSearch, type SpecCoverage } from '../exercised-parts.ts';
 
 /** Measures which parts of the spec the states of a symbolic search exercise. */
 export function symbolicCoverage(

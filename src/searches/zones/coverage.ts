@@ -2,13 +2,8 @@ import { matchesType } from '../../engine/statechart/chart.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import type { ZoneRun } from './zone-run.ts';
-import {
-  coverageOfSearch,
-  marksOf,
-  partKey,
-  type CoverageLog,
-  type SpecCoverage,
-} from '../exercised-parts.ts';
+import { marksOf, partKey, type CoverageLog } from '../coverage-log.ts';
+import { coverageOfSearch, type SpecCoverage } from '../exercised-parts.ts';
 
 /**
  * Measures which parts of the spec the zone search has exercised. After a proof, no run exercises the other parts.
