@@ -95,7 +95,8 @@ export type { Checkpoint, CheckSnapshot } from '../engine/verdict/checkpoint.ts'
 export type { Workers } from '../engine/explore/workers.ts';
 export type { IdleMessages, IdleType, StateProfile } from '../check/coverage/state-profile.ts';
 export type { ValueCount } from '../searches/value-counts.ts';
-export type { CoverageItem, CoverageKind, SpecCoverage } from '../searches/exercised-parts.ts';
+export type { CoverageItem, CoverageKind } from '../searches/coverage-log.ts';
+export type { SpecCoverage } from '../searches/exercised-parts.ts';
 export type {
   MachineFinding,
   MachineFindingKind,
@@ -157,7 +158,7 @@ export { shortenTrace, type ActionsTaken } from '../searches/walks/shorten.ts';
 export { abstractTrace, type AbstractStep, type AbstractTrace } from '../engine/refinement.ts';
 
 // Compare logs with the protocol.
-export type { FollowedStep } from '../traces/logs/explain-event.ts';
+export type { FollowedStep } from '../traces/logs/explanation.ts';
 export { LogFollower, type FollowOptions, type Unexplained } from '../traces/logs/follow-log.ts';
 export type {
   LoggedMessage,

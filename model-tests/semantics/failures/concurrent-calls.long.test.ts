@@ -74,7 +74,6 @@ describe.each(servers)('A call to $name', ({ make, write, read, valueIn }) => {
         columns: 120,
         unicode: true,
         palette: plainPalette,
-        verbose: true,
       });
     expect(textOf(make())).toContain('Concurrent calls to server can overtake each other.');
     expect(textOf(make(true))).toContain('Connections to server keep their order.');

@@ -1,4 +1,4 @@
-import type { LoggedProcess, LoggedReceipt, SendVerdict } from '../../protocol/log-rules.ts';
+import type { LoggedProcess, SendVerdict } from '../../protocol/log-rules.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isObject } from '../../protocol/records.ts';
 import type { ProcessId } from '../../protocol/role.ts';
@@ -10,23 +10,10 @@ import type {
   ReferenceProcess,
 } from '../../engine/reference/reference-state.ts';
 import type { EventData } from '../../engine/system/action.ts';
-import type { Explanation } from './explain-event.ts';
+import type { Explanation, OpenReceipt } from './explanation.ts';
 
 /** The number of most recently received messages that a process can still reply to. */
 const receiptsMax = 256;
-
-/** The fields of messages that log rules have not compared, as paths such as `appended.index`. */
-export interface UncheckedFields {
-  /** The fields that the log has, but the protocol doesn't. */
-  readonly ignored: readonly string[];
-  /** The fields that the protocol has, but the log doesn't. */
-  readonly assumed: readonly string[];
-}
-
-/** A message that a process has received, with the type and receiver of each reply so far. */
-export interface OpenReceipt extends LoggedReceipt {
-  readonly replies: readonly string[];
-}
 
 /**
  * Extends an explanation of the log by a message that the sender's chart hasn't emitted, if its log rules allow the message.

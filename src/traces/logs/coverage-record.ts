@@ -12,7 +12,7 @@ import { fullLabelOf } from '../../engine/system/action.ts';
 import { TimerNames } from '../../engine/reference/reference-records.ts';
 import { startedStep } from '../../engine/reference/reference-steps.ts';
 import type { System } from '../../engine/system/system.ts';
-import type { FollowedStep } from './explain-event.ts';
+import type { FollowedStep } from './explanation.ts';
 
 /** Where the states and transitions of a protocol can be visited, apart from a check. */
 export const coverageSources = ['tests', 'runs', 'production'] as const;
