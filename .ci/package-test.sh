@@ -13,8 +13,8 @@ folder=$(mktemp -d)
 examples=$(mktemp -d)
 trap 'rm -rf "$folder" "$examples"' EXIT
 
-# A larger package probably has something twice.
-readonly bytesMax=17900000
+# A tenth above the usual size. A larger package probably has something twice.
+readonly bytesMax=19300000
 
 fromGit() {
   local url
